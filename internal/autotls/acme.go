@@ -15,12 +15,13 @@ import (
 	"github.com/project-locks/gateway/internal/setup/build"
 )
 
-// authority issues certificates. Either call may return a [rateLimitError].
+// authority is a certificate authority (CA). Either method may return a [rateLimitError].
 type authority interface {
-	// order returns a new chain and its private key, in PEM. Its error may match errAccountRefused.
+	// order returns a new PEM-encoded chain and its private key. The error may match errAccountRefused.
 	order(ctx context.Context, request orderRequest) (chainAndKey string, err error)
 
-	// advise asks when to renew a certificate. Its error matches [errors.ErrUnsupported] if the authority never says.
+	// advise asks the CA when to renew a certificate. The error matches [errors.ErrUnsupported] if the CA doesn't offer
+	// renewal information.
 	advise(ctx context.Context, leaf *x509.Certificate) (advice, error)
 }
 
@@ -32,7 +33,7 @@ type orderRequest struct {
 
 var errAccountRefused = errors.New("the CA rejected the account, so the next attempt uses a new one")
 
-// rateLimitError is the error of a call during which the authority has responded with 429 and Retry-After.
+// rateLimitError wraps the error from a call in which the CA responded with 429 and Retry-After.
 type rateLimitError struct {
 	error
 	retryAfter time.Duration
@@ -54,7 +55,7 @@ func (a acmeAuthority) order(ctx context.Context, request orderRequest) (chainAn
 	if err != nil {
 		return "", fmt.Errorf("can't read the directory at GATEWAY_ACME_URL: %w", err)
 	}
-	if directory.RenewalInfo == "" { // only an authority that gives advice knows the field
+	if directory.RenewalInfo == "" { // only CAs that offer renewal information support "replaces"
 		request.replaces = nil
 	}
 
@@ -76,14 +77,14 @@ func (a acmeAuthority) order(ctx context.Context, request orderRequest) (chainAn
 		return "", err
 	}
 
-	// The first chain is the one that the authority recommends.
+	// The first chain is the CA's preferred one.
 	if len(chains) == 0 || len(chains[0].ChainPEM) > maxResponseBytes {
 		return "", errors.New("the CA sent no chain, or one that is too long")
 	}
 	return fmt.Sprintf("%s\n%s", chains[0].ChainPEM, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})), nil
 }
 
-// register returns the account of a key, and creates it if the authority doesn't know the key, or has forgotten it.
+// register returns the account for key, creating it if the CA has never seen the key or has forgotten it.
 func register(ctx context.Context, client *acmez.Client, key []byte) (acme.Account, error) {
 	registered, err := client.NewAccount(ctx, acme.Account{PrivateKey: parseKey(key), TermsOfServiceAgreed: true})
 	problem, _ := errors.AsType[acme.Problem](err)
@@ -117,7 +118,7 @@ func (a acmeAuthority) advise(ctx context.Context, leaf *x509.Certificate) (give
 	return given, nil
 }
 
-// connect returns a client for one call about some names. The caller has to end the session.
+// connect returns a client for a single call concerning the given names. The caller must end the session.
 func (a acmeAuthority) connect(names ...string) (*acmez.Client, *session) {
 	s := &session{transport: a.newTransport(), names: names}
 	return &acmez.Client{
@@ -129,13 +130,13 @@ func (a acmeAuthority) connect(names ...string) (*acmez.Client, *session) {
 	}, s
 }
 
-// alwaysReady is a solver that has nothing to prepare, because the redirect listener responds to any token.
+// alwaysReady is a no-op challenge solver. No setup is needed because the redirect listener responds to any token.
 type alwaysReady struct{}
 
 func (alwaysReady) Present(context.Context, acme.Challenge) error { return nil }
 func (alwaysReady) CleanUp(context.Context, acme.Challenge) error { return nil }
 
-// thumbprintOf returns the part of a challenge's response that names the account.
+// thumbprintOf returns the key's thumbprint, which identifies the account in a challenge response.
 func thumbprintOf(accountKey []byte) string {
 	key := parseKey(accountKey)
 	if key == nil {

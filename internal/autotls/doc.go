@@ -1,23 +1,24 @@
-// Package autotls gets TLS certificates from an ACME authority, renews them, and redirects plain HTTP to HTTPS.
+// Package autotls obtains and renews TLS certificates from an ACME certificate authority (CA), and redirects plain HTTP to HTTPS.
 //
-// An expired certificate costs workers their locks. So nothing here is on the path of a request, and no failure of the
-// authority, the store or the disk takes a certificate away:
+// Workers lose their locks if a certificate expires. Certificate management therefore stays off the request path, and a
+// gateway keeps its certificates even if the CA, the store or the disk fails:
 //
-//   - A handshake reads only memory (manager.go). Each name has its own certificate and its own schedule.
-//   - A gateway starts from its own file (file.go), and needs neither the store nor the authority for that.
-//   - Gateways merge what they have through one encrypted row of the lists (row.go, merge.go). The row only informs: if
-//     it's lost or unreadable, any gateway writes it again. The rules of the merge are in state.go.
-//   - All gateways use one account. The response to an HTTP-01 challenge depends only on its token and on that
-//     account, so any gateway can respond without asking the one that has ordered (redirect.go).
+//   - Handshakes read only from memory (manager.go). Each name has its own certificate and renewal schedule.
+//   - A gateway starts from its own file (file.go), without needing the store or the CA.
+//   - Gateways merge their state through a single encrypted row in list storage (row.go, merge.go). The row isn't
+//     authoritative: if it's lost or unreadable, any gateway rewrites it. The merge rules are in state.go.
+//   - All gateways share one account. An HTTP-01 challenge response depends only on the token and the account, so any
+//     gateway can respond without contacting the one that placed the order (redirect.go).
 //
-// One goroutine owns the state (loop.go). It works out from schedule.go which names are due, and claims them in the row,
-// so that other gateways don't order too. A claim is only a time before which no gateway orders. It isn't a lease,
-// and the worst that a lost claim causes is a second certificate. Calls to the authority (acme.go) run in goroutines of
-// their own, so a name whose order hangs doesn't hold up the others.
+// A single goroutine owns the state (loop.go). It determines which names are due (schedule.go) and claims them in the
+// row so that other gateways don't order them too. A claim isn't a lease, just a time before which no gateway may
+// order. At worst, a lost claim results in a duplicate certificate. Each call to the CA (acme.go) runs in its own
+// goroutine, so a stalled order doesn't block other names.
 //
-// No gateway orders a name during another's order, for an hour after a success, or during the Retry-After of a 429. After any
-// failure there is also a pause, which doubles each time, and which a start or a reload skips. Gateways merge every minute, and
-// every second while another one orders, or while they lack a valid certificate. schedule.go has the numbers.
+// A name is on hold, meaning that no gateway orders it, during another gateway's order, for an hour after a success,
+// and for the Retry-After of a 429. Every failure also starts a backoff pause, which doubles each time and is skipped
+// on startup or reload. A gateway merges once a minute, or once a second while it lacks a valid certificate or another
+// gateway is ordering. See schedule.go for the constants.
 //
-// TestSchedule_KeepsItsPromises judges all this with a fake clock, by what clients and the authority see.
+// TestSchedule_KeepsItsPromises checks these guarantees with a fake clock, from the point of view of clients and the CA.
 package autotls

@@ -12,24 +12,24 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// maxCalls is the number of calls to the authority that run at once. Authorities limit the requests per second.
+// maxCalls limits concurrent calls to the CA, because CAs enforce per-second rate limits.
 const maxCalls = 4
 
-// loop has what only the manager's goroutine uses.
+// loop holds the state that is private to the manager's goroutine.
 type loop struct {
 	*Manager
 
 	storage lists.Storage
 	file    string
-	saved   []byte           // the current state, as the file has it; nil if saving has failed
-	plans   map[string]*plan // the plan of each name
+	saved   []byte           // current state as written to the file; nil if the save failed
+	plans   map[string]*plan // keyed by domain name
 
-	calls    int         // calls to the authority that are running
-	outcomes chan func() // gets a function from each call, which records its outcome
+	calls    int         // number of in-flight calls to the CA
+	outcomes chan func() // each finished call sends a function that records its outcome
 
-	mergedAt          time.Time // time of the last attempt to merge
-	needsMerge        bool      // true if the row should be merged at once
-	mergeFailingSince time.Time // time of the first merge that has failed in a row; zero while merges work
+	mergedAt          time.Time // time of the last merge attempt
+	needsMerge        bool      // whether the row should be merged immediately
+	mergeFailingSince time.Time // when merges started failing; zero if the last one succeeded
 }
 
 func newLoop(m *Manager, storage lists.Storage, file string) *loop {
@@ -40,7 +40,7 @@ func newLoop(m *Manager, storage lists.Storage, file string) *loop {
 	return l
 }
 
-// run gets and renews certificates until ctx ends.
+// run obtains and renews certificates until ctx is done.
 func (l *loop) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		if due := l.dueNames(); len(due) > 0 || !time.Now().Before(l.nextMerge()) {
@@ -62,7 +62,7 @@ func (l *loop) run(ctx context.Context) {
 		}
 	}
 
-	// Release the claims of the cancelled orders, so that another gateway can take over at once.
+	// Release the claims for canceled orders so that another gateway can take over immediately.
 	for l.calls > 0 {
 		record := <-l.outcomes
 		record()
@@ -72,7 +72,7 @@ func (l *loop) run(ctx context.Context) {
 	}
 }
 
-// idleTime returns how long nothing is due. It's at least a second, which is the pace of retries while the store fails.
+// idleTime returns the time until the next task is due. The one-second minimum paces retries while the store is failing.
 func (l *loop) idleTime() time.Duration {
 	idle := time.Until(l.nextMerge())
 	entries := l.current.Load().Names
@@ -89,8 +89,8 @@ func (l *loop) idleTime() time.Duration {
 	return max(idle, time.Second)
 }
 
-// dueNames returns the names that this gateway should order now, as far as it knows. If there are too many, names whose
-// orders keep failing come last.
+// dueNames returns the names to order now, based on this gateway's state. If they can't all be ordered concurrently,
+// those with the fewest failures go first.
 func (l *loop) dueNames() (due []string) {
 	entries := l.current.Load().Names
 	for _, name := range l.config.Names {
@@ -103,13 +103,13 @@ func (l *loop) dueNames() (due []string) {
 	return due[:min(len(due), maxCalls-l.calls)]
 }
 
-// order starts the order of a name that this gateway has claimed.
+// order starts a certificate order for a name that this gateway has claimed.
 func (l *loop) order(ctx context.Context, name string) {
 	before := l.current.Load()
 	request := orderRequest{name: name, accountKey: before.Account.Key}
 
-	// An order that names the old certificate can be exempt from rate limits. But authorities sometimes refuse such an
-	// order, for example from another account, so every second attempt names none.
+	// An order that identifies the certificate it replaces can be exempt from rate limits. CAs sometimes reject such
+	// orders, for example if the account has changed, so omit the certificate on every other attempt.
 	if before.Names[name].Failures%2 == 0 {
 		request.replaces = before.leaf(name)
 	}
@@ -127,7 +127,7 @@ func (l *loop) order(ctx context.Context, name string) {
 		switch {
 		case err == nil:
 			e = e.succeeded(chainAndKey, leaf)
-		case !e.Obtained.Equal(before.Names[name].Obtained): // another gateway has got a certificate meanwhile
+		case !e.Obtained.Equal(before.Names[name].Obtained): // another gateway got a certificate first
 			return
 		case ctx.Err() != nil: // the gateway is stopping
 			e = e.released()
@@ -147,7 +147,7 @@ func (l *loop) order(ctx context.Context, name string) {
 	})
 }
 
-// checkOrdered returns the leaf of what the authority has sent, or an error if it can't be served for the name.
+// checkOrdered returns the leaf of a newly issued chain, or an error if it can't be served for name.
 func checkOrdered(name, chainAndKey string) (*x509.Certificate, error) {
 	certificate, err := parsePEM(chainAndKey)
 	if err == nil {
@@ -163,7 +163,7 @@ func checkOrdered(name, chainAndKey string) (*x509.Certificate, error) {
 	return certificate.Leaf, nil
 }
 
-// askForAdvice starts the requests for advice that are due.
+// askForAdvice starts any renewal information requests that are due.
 func (l *loop) askForAdvice(ctx context.Context) {
 	for _, name := range l.config.Names {
 		p := l.plans[name]
@@ -189,8 +189,8 @@ func (l *loop) askForAdvice(ctx context.Context) {
 	}
 }
 
-// call runs work in a goroutine of its own, and later passes its error to record, in the goroutine of the loop. A panic
-// counts as an error, because nothing that an authority sends may stop the gateway.
+// call runs work in a new goroutine, then passes its error to record on the loop's goroutine. A panic is converted to
+// an error so that a response from the CA can't crash the gateway.
 func (l *loop) call(ctx context.Context, name string, timeout time.Duration, work func(context.Context) error, record func(error)) {
 	l.calls++
 	l.plans[name].isBusy = true

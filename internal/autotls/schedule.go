@@ -8,52 +8,52 @@ import (
 
 const (
 	mergeInterval    = time.Minute
-	storeOutageGrace = time.Minute // time without the store, after which a gateway orders by itself
+	storeOutageGrace = time.Minute // how long to wait for the store before ordering without it
 
-	orderHold     = 2 * time.Minute // also how long a gateway that crashes during an order stops the others
-	successHold   = time.Hour       // stops a loop if a clock is wrong, or the authority wants every certificate replaced
+	orderHold     = 2 * time.Minute // also how long a crash during an order blocks other gateways
+	successHold   = time.Hour       // prevents a renewal loop if a clock is wrong or the CA always advises renewal
 	maxHold       = 24 * time.Hour  // upper limit for the Retry-After of a 429
-	plausibleTime = 25 * time.Hour  // a time that is further ahead comes from a wrong clock
+	plausibleTime = 25 * time.Hour  // times further in the future must come from a bad clock
 
-	// These limit the pause after failures, and the time between two requests for advice.
+	// Bounds on both the backoff after a failed order and the interval between requests for renewal advice.
 	minPause = time.Minute
 	maxPause = 6 * time.Hour
 
-	headStart   = 10 * time.Second // how much longer the gateway whose order has failed waits than the others
-	adviceRetry = time.Hour        // pause after a failed request for advice
+	headStart   = 10 * time.Second // extra delay for the gateway whose order failed, so that others go first
+	adviceRetry = time.Hour        // delay after a failed request for renewal advice
 
 	orderTimeout  = orderHold - 10*time.Second // leaves time to tell the other gateways
 	adviceTimeout = 10 * time.Second
 )
 
-// plan is what only this gateway knows about the renewal of one name.
+// plan is this gateway's private renewal state for one name.
 type plan struct {
 	leaf   *x509.Certificate // the current certificate; nil if there is none
-	isBusy bool              // true during a call to the authority
+	isBusy bool              // whether a call to the CA is in flight
 
-	advice advice    // the advice about leaf; zero until the authority has given some
+	advice advice    // renewal advice for leaf; zero until the CA provides it
 	askAt  time.Time // time of the next request for advice
 
-	skippedPause time.Time // the shared pause that a start or a reload has ended
+	skippedPause time.Time // PausedUntil value that was skipped on startup or reload
 
-	// What this gateway's last order has set. If clocks differ by days, gateways ignore each other's times, and would
-	// otherwise take turns at ordering without any pause.
+	// The hold and pause set by this gateway's last order. Gateways whose clocks differ by days ignore each other's
+	// times, so without these they would take turns ordering with no delay.
 	ownHold, ownPause time.Time
 }
 
-// advice is what the authority says about renewing a certificate (ACME Renewal Information, RFC 9773).
+// advice is the CA's recommendation on when to renew a certificate (ACME Renewal Information, RFC 9773).
 type advice struct {
 	start, end time.Time // the suggested window
 	renewAt    time.Time // a random time in the window
-	askAt      time.Time // the time in Retry-After; zero without that header
+	askAt      time.Time // when to ask again, from Retry-After; zero if the header is absent
 }
 
-// setLeaf starts the plan for another certificate.
+// setLeaf resets the plan for a new certificate.
 func (p *plan) setLeaf(leaf *x509.Certificate) {
 	*p = plan{leaf: leaf, isBusy: p.isBusy, ownHold: p.ownHold}
 }
 
-// dueAt returns when the name needs a new certificate: after two thirds of the lifetime, or earlier on advice.
+// dueAt returns when to renew: two thirds of the way through the certificate's lifetime, or earlier if the CA advises it.
 func (p *plan) dueAt() time.Time {
 	if p.leaf == nil {
 		return time.Time{}
@@ -66,7 +66,7 @@ func (p *plan) dueAt() time.Time {
 	return usual
 }
 
-// orderAt returns the earliest time at which this gateway orders, given what the gateways share about the name.
+// orderAt returns the earliest time at which this gateway may order, given the name's shared entry.
 func (p *plan) orderAt(e entry) time.Time {
 	if e.PausedUntil.Equal(p.skippedPause) {
 		e.PausedUntil = time.Time{}
@@ -74,24 +74,24 @@ func (p *plan) orderAt(e entry) time.Time {
 	return latest(p.dueAt(), e.nextAttempt(), ifPlausible(p.ownHold), ifPlausible(p.ownPause))
 }
 
-// skipPause ends the pause that an entry has now, but not the one after a later failure.
+// skipPause skips the entry's current pause. Pauses after later failures still apply.
 func (p *plan) skipPause(e entry) {
 	p.skippedPause = e.PausedUntil
 	p.ownPause = time.Time{}
 }
 
-// recordOwnOrder records the entry that this gateway's order has left.
+// recordOwnOrder records the hold and pause that resulted from this gateway's order.
 func (p *plan) recordOwnOrder(e entry) {
 	p.ownHold = e.HeldUntil
 
-	// The cause of a failure may be this gateway's own, like a firewall. Without a head start for the others, it would win
-	// the race for the claim every time if it's nearer to the store, or if its clock is a little ahead.
+	// The failure may have a local cause, such as a firewall, so give the other gateways a head start. Otherwise this
+	// one would always win the claim if it's closer to the store or its clock is slightly ahead.
 	if e.Failures > 0 {
 		p.ownPause = e.nextAttempt().Add(capToLifetime(headStart, p.leaf))
 	}
 }
 
-// needsAdvice reports whether advice could still make the renewal earlier.
+// needsAdvice reports whether the CA's advice could still bring the renewal forward.
 func (p *plan) needsAdvice() bool { return time.Now().Before(p.dueAt()) }
 
 // recordAdvice records the outcome of a request for advice.
@@ -108,7 +108,7 @@ func (p *plan) recordAdvice(given advice, err error) {
 	}
 	p.askAt = time.Now().Add(min(max(pause, minPause), maxPause))
 
-	// Drawing again from the same window would favor early times.
+	// Repeatedly picking a random time from the same window would bias renewal toward its start.
 	isSameWindow := given.start.Equal(p.advice.start) && given.end.Equal(p.advice.end)
 	if err == nil && !isSameWindow {
 		p.advice = given
@@ -123,21 +123,21 @@ func (e entry) nextAttempt() time.Time {
 // isClaimed reports whether a gateway is ordering a certificate for the name.
 func (e entry) isClaimed() bool { return e.IsOrdering && time.Now().Before(ifPlausible(e.HeldUntil)) }
 
-// claimed returns the entry of a name whose order begins now.
+// claimed returns e updated for an order that starts now.
 func (e entry) claimed() entry {
 	e.IsOrdering = true
 	e.HeldUntil = time.Now().UTC().Add(orderHold)
 	return e
 }
 
-// released returns the entry of a name whose order has ended without a certificate.
+// released returns e updated for an order that ended without a certificate.
 func (e entry) released() entry {
 	e.IsOrdering = false
 	e.HeldUntil = time.Time{}
 	return e
 }
 
-// succeeded returns the entry of a name that has just got a certificate.
+// succeeded returns the entry for a newly obtained certificate.
 func (e entry) succeeded(chainAndKey string, leaf *x509.Certificate) entry {
 	return entry{
 		PEM: chainAndKey, Expires: leaf.NotAfter, Obtained: nowButAfter(e.Obtained),
@@ -145,7 +145,7 @@ func (e entry) succeeded(chainAndKey string, leaf *x509.Certificate) entry {
 	}
 }
 
-// failed returns the entry of a name whose order has just failed. leaf is the name's current certificate, or nil.
+// failed returns e updated for an order that just failed. leaf is the name's current certificate, or nil.
 func (e entry) failed(err error, leaf *x509.Certificate) entry {
 	now := time.Now().UTC()
 	e = e.released()
@@ -161,7 +161,7 @@ func (e entry) failed(err error, leaf *x509.Certificate) entry {
 	return e
 }
 
-// ifPlausible returns t, or the zero time if t is further ahead than any gateway with a correct clock would set it.
+// ifPlausible returns t, or the zero time if t is too far in the future to have come from a correct clock.
 func ifPlausible(t time.Time) time.Time {
 	if time.Until(t) > plausibleTime {
 		return time.Time{}
@@ -169,7 +169,8 @@ func ifPlausible(t time.Time) time.Time {
 	return t
 }
 
-// capToLifetime shortens a wait to a 24th of the certificate's lifetime, so that a short-lived one gets several attempts too.
+// capToLifetime caps wait at 1/24 of the certificate's lifetime, so that even a short-lived certificate gets several
+// renewal attempts.
 func capToLifetime(wait time.Duration, leaf *x509.Certificate) time.Duration {
 	if leaf == nil {
 		return wait
@@ -181,5 +182,5 @@ func lifetime(leaf *x509.Certificate) time.Duration { return leaf.NotAfter.Sub(l
 
 func renewalTime(leaf *x509.Certificate) time.Time { return leaf.NotAfter.Add(-lifetime(leaf) / 3) }
 
-// overdueTime returns when a missing renewal becomes a problem, even if no order has failed.
+// overdueTime returns when an unrenewed certificate is reported as a problem, even if no order has failed.
 func overdueTime(leaf *x509.Certificate) time.Time { return leaf.NotAfter.Add(-lifetime(leaf) / 6) }

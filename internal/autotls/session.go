@@ -15,16 +15,16 @@ import (
 
 const (
 	requestTimeout   = 30 * time.Second
-	pollInterval     = 500 * time.Millisecond // applies unless the authority sends Retry-After
-	maxRequests      = 500                    // limit for one session, which is enough for polling until orderTimeout
+	pollInterval     = 500 * time.Millisecond // used unless the CA sends Retry-After
+	maxRequests      = 500                    // per session; enough to keep polling until orderTimeout
 	maxResponseBytes = 64 << 10
 )
 
-// session sends the requests of one call to the authority, one after the other. It adds what the ACME client lacks:
-// limits on the responses, and Retry-After in errors.
+// session sends the sequential HTTP requests that make up one call to the CA. Unlike the bare ACME client, it limits
+// the number and size of responses and reports Retry-After in errors.
 type session struct {
 	transport *http.Transport
-	names     []string // the names that the call is about
+	names     []string // domain names that the call concerns
 
 	requests   int
 	retryAfter time.Duration // Retry-After of the last 429
@@ -54,7 +54,7 @@ func (s *session) RoundTrip(request *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// end closes the connections, and adds what the session knows to the call's error.
+// end closes the connections and updates *err if a response was too large or the call was rate limited.
 func (s *session) end(err *error) {
 	s.transport.CloseIdleConnections()
 
@@ -66,7 +66,7 @@ func (s *session) end(err *error) {
 	}
 }
 
-// parseRetryAfter returns at most longestHold, and 0 for a header that is missing or invalid.
+// parseRetryAfter parses a Retry-After header, capped at maxHold. It returns 0 if the header is missing or invalid.
 func parseRetryAfter(header string) time.Duration {
 	if seconds, err := strconv.ParseUint(header, 10, 64); err == nil || errors.Is(err, strconv.ErrRange) {
 		return time.Duration(min(seconds, uint64(maxHold/time.Second))) * time.Second
@@ -77,12 +77,12 @@ func parseRetryAfter(header string) time.Duration {
 	return 0
 }
 
-// reservedDomains are those that no public authority issues certificates for.
+// reservedDomains lists domains for which public CAs don't issue certificates.
 var reservedDomains = []string{"example.com", "example.net", "example.org", "example", "test", "invalid", "localhost", "local", "internal"}
 
-// checkDestination returns an error for a request that must not be sent. The default authority is a public one, so a
-// test that forgets GATEWAY_ACME_URL would register an account there, and use up its machine's rate limits. A Go test
-// can reach only its own machine. A test of the built program uses a reserved name, as a copied example does.
+// checkDestination returns an error if a request must not be sent. The default CA is public, so a test that forgot to
+// set GATEWAY_ACME_URL would register an account there and use up the machine's rate limits. Go tests are therefore
+// restricted to loopback. Tests of the compiled binary and copied examples are caught by their reserved names.
 func checkDestination(to *url.URL, names []string, isTest bool) error {
 	host := strings.ToLower(to.Hostname())
 	isLocal := host == "localhost" || net.ParseIP(host).IsLoopback()
@@ -100,7 +100,7 @@ func checkDestination(to *url.URL, names []string, isTest bool) error {
 	return nil
 }
 
-// isWithin reports whether a name is one of the domains, or below one.
+// isWithin reports whether name is one of the domains or a subdomain of one.
 func isWithin(name string, domains ...string) bool {
 	return slices.ContainsFunc(domains, func(domain string) bool { return strings.HasSuffix("."+name, "."+domain) })
 }

@@ -14,34 +14,34 @@ import (
 	"time"
 )
 
-// state is what gateways know about one authority. It's the content of the file, and of the row.
+// state holds the account and certificates for one CA. It's stored in both the file and the shared row.
 type state struct {
 	Account account          `json:"account"`
 	Names   map[string]entry `json:"names"`
 }
 
-// account is an account at the authority, which knows it by its key.
+// account is an ACME account. The CA identifies it by its key.
 type account struct {
 	Key        []byte `json:"key"`        // the private key, in PKCS #8
-	Generation int    `json:"generation"` // how often the account has been replaced
+	Generation int    `json:"generation"` // number of times the account has been replaced
 }
 
-// entry is what gateways know about one name.
+// entry is the shared state for one domain name.
 type entry struct {
 	PEM      string    `json:"pem,omitempty"` // the chain and the private key
 	Expires  time.Time `json:"expires,omitzero"`
-	Obtained time.Time `json:"obtained,omitzero"` // NotBefore can't order certificates, because some authorities round it
+	Obtained time.Time `json:"obtained,omitzero"` // identifies the newer certificate; some CAs round NotBefore
 	Changed  time.Time `json:"changed,omitzero"`
 
 	IsOrdering bool      `json:"ordering,omitempty"`
-	HeldUntil  time.Time `json:"held_until,omitzero"` // no gateway orders earlier: during an order, after a success, or after a 429
+	HeldUntil  time.Time `json:"held_until,omitzero"` // no orders before this; set during an order and after a success or 429
 
 	Failures    int       `json:"failures,omitempty"`    // failed orders since the last success
-	Cause       string    `json:"cause,omitempty"`       // why the last order has failed
-	PausedUntil time.Time `json:"paused_until,omitzero"` // end of the pause after that failure, which a start or a reload skips
+	Cause       string    `json:"cause,omitempty"`       // why the last order failed
+	PausedUntil time.Time `json:"paused_until,omitzero"` // end of the backoff; skipped on startup or reload
 }
 
-// with returns a copy of s that has whatever is newer in other. If neither is newer, s wins.
+// with returns a copy of s merged with other. Newer values win, and s wins ties.
 func (s state) with(other state) state {
 	if s.Account.Key == nil || other.Account.Generation > s.Account.Generation {
 		s.Account = other.Account
@@ -64,24 +64,24 @@ func (e entry) isNewerThan(other entry) bool {
 
 func (s state) clone() state { return s.with(state{}) }
 
-// set replaces an entry, so that the new one wins a merge with the old one.
+// set replaces an entry and advances its Changed time so that it wins a merge with the old one.
 func (s state) set(name string, e entry) {
 	e.Changed = nowButAfter(s.Names[name].Changed)
 	s.Names[name] = e
 }
 
-// unusedTime is how long an entry without a valid certificate stays unchanged before it counts as unused. A gateway that
-// has the name changes the entry at least once a day.
+// unusedTime is how long an entry with no valid certificate must go unchanged to be considered unused. A gateway
+// configured with the name updates such an entry at least once a day.
 const unusedTime = 7 * 24 * time.Hour
 
-// forgetUnused deletes the entries of names that no gateway seems to have any more. It keeps those of own.
+// forgetUnused deletes entries for names that no gateway appears to use anymore. Names in own are always kept.
 func (s state) forgetUnused(own []string) {
 	maps.DeleteFunc(s.Names, func(name string, e entry) bool {
 		return time.Since(latest(e.Expires, e.Changed)) > unusedTime && !slices.Contains(own, name)
 	})
 }
 
-// nowButAfter returns the current time, unless t came from a clock that is ahead.
+// nowButAfter returns the current time, or a time just after t if t came from a clock that is ahead.
 func nowButAfter(t time.Time) time.Time { return latest(time.Now().UTC(), t.Add(time.Nanosecond)) }
 
 func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
@@ -106,7 +106,7 @@ func newKey() []byte {
 	return der
 }
 
-// parseKey returns nil for anything that newKey can't have returned.
+// parseKey parses a key created by newKey. It returns nil for any other kind of input.
 func parseKey(der []byte) crypto.Signer {
 	parsed, _ := x509.ParsePKCS8PrivateKey(der)
 	if key, ok := parsed.(*ecdsa.PrivateKey); ok && key.Curve == elliptic.P256() {

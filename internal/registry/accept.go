@@ -7,8 +7,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// An accepted loss is stored as the revocation of a signed key of this project, because 0.6.0 can read that. The key's
-// id names the receipt.
+// acceptProject is a placeholder project that records accepted losses. Each is stored as a signed-key revocation, a
+// format that 0.6.0 can read. The key id identifies the receipt.
 var acceptProject = uuid.Max
 
 const acceptPrefix = "lost-change-"
@@ -20,12 +20,12 @@ func (s *state) hasAccepted(r Receipt) bool {
 	return p != nil && p.key(acceptedID(r)) != nil
 }
 
-// Accept records that the changes which this gateway finds missing are lost for good, and returns their receipts. That
-// ends the problem at all gateways that read the same registry. If nothing is missing, it changes nothing.
+// Accept marks the changes that this gateway found missing as permanently lost and returns their receipts. This clears
+// the problem on every gateway that reads the same registry. It's a no-op if nothing is missing.
 //
-// It needs [Registry.KeepReceipts].
+// [Registry.KeepReceipts] must have been called first.
 func (r *Registry) Accept(ctx context.Context, author Author) (accepted []Receipt, err error) {
-	// A restore that has only just ended has to be noticed first, and the other gateways' receipts have to be current.
+	// First detect any restore that just finished, and fetch the other gateways' latest receipts.
 	if err := r.CatchUp(ctx); err != nil {
 		return nil, notApplied(err)
 	}

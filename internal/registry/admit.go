@@ -17,22 +17,23 @@ import (
 // maxWaitingKeys limits how many requests may wait for a read because their key is unknown.
 var maxWaitingKeys = shares.ForUnknownKeys(clientconn.PublicLimit())
 
-// ErrNotAKey is the error of Verify for a credential that isn't the registry's to check, like a signed one.
+// ErrNotAKey is returned by Verify for credentials that the registry doesn't handle, such as signed keys.
 var ErrNotAKey = errors.New("the credential is neither an issued nor an adopted key")
 
 var errNoRegistry = &auth.Refusal{Reason: "this key was issued by a registry, and this gateway has none"}
 
-// Verify authenticates an issued or adopted key. Its error is ErrNotAKey or an *auth.Refusal. r may be nil.
+// Verify authenticates an issued or adopted key. Any error is ErrNotAKey or an *auth.Refusal. r may be nil.
 //
-// It waits only for an unknown key in the issued format, which another gateway may have just issued. Anything could be an
-// adopted key, so waiting for those would delay every platform token.
+// It blocks only for an unknown key in the issued format, since another gateway may have just issued it. Adopted keys
+// have no recognizable format, so waiting for them would delay every platform token.
 //
-// The policy knows about a revocation too, but may have forgotten an old key by the time that it's asked.
+// The policy tracks revocations too, but Verify reports them because an old key may be evicted before the caller checks
+// the policy.
 func (r *Registry) Verify(credential []byte) (p auth.Principal, revoked bool, err error) {
 	return r.VerifyOrDefer(credential, true)
 }
 
-// VerifyOrDefer is Verify for a request that may not be allowed to wait. An unknown key is then refused as one that may be new.
+// VerifyOrDefer is like Verify, but if mayWait is false, it refuses an unknown key with a temporary error instead of blocking.
 func (r *Registry) VerifyOrDefer(credential []byte, mayWait bool) (p auth.Principal, revoked bool, err error) {
 	found, err := r.lookUp(credential)
 	switch {
@@ -49,7 +50,7 @@ func (r *Registry) VerifyOrDefer(credential []byte, mayWait bool) (p auth.Princi
 	return p, found != nil && found.Revoked, err
 }
 
-// awaitKey looks for an unknown key in the issued format again, after the next read.
+// awaitKey waits for the next registry read, then retries the lookup of an unknown key in the issued format.
 func (r *Registry) awaitKey(key []byte, mayWait bool) (*Key, error) {
 	if !issuedkey.IsWhole(key) {
 		return nil, &auth.Refusal{Reason: issuedkey.NotWhole}
@@ -66,8 +67,9 @@ func (r *Registry) awaitKey(key []byte, mayWait bool) (*Key, error) {
 	return found, nil
 }
 
-// mayHaveMissed reports whether an outage may hide that a credential was adopted. Its worker may hold a lock from another
-// gateway, and would give that up after a 401. Without adopted keys, wrong credentials keep their 401. r may be nil.
+// mayHaveMissed reports whether the credential could have been adopted during the current read outage. If so, its
+// worker may have acquired a lock through another gateway and would abandon it on a 401. If the registry has no adopted
+// keys, invalid credentials still get a 401. r may be nil.
 func (r *Registry) mayHaveMissed(credential []byte) bool {
 	if r == nil || issuedkey.FormOf(credential) != issuedkey.Adoptable {
 		return false
@@ -78,15 +80,15 @@ func (r *Registry) mayHaveMissed(credential []byte) bool {
 	return len(r.state.adopted) > 0 && r.readFailure() != nil
 }
 
-// Checks reports whether a credential is the registry's to check, as far as the last read shows. r may be nil.
+// Checks reports whether the registry is responsible for verifying a credential, as of the last read. r may be nil.
 func (r *Registry) Checks(credential []byte) bool {
 	_, err := r.lookUp(credential)
 	return !errors.Is(err, ErrNotAKey)
 }
 
-// Reverify is like Verify, for a key that has been accepted before. It never waits.
+// Reverify is like Verify, but for a previously accepted key. It never blocks.
 func (r *Registry) Reverify(key []byte) (auth.Principal, error) {
-	found, _ := r.lookUp(key) // a key that a restore has lost is unknown
+	found, _ := r.lookUp(key) // a key lost in a restore is treated as unknown
 	return accept(found)
 }
 
@@ -102,12 +104,12 @@ func accept(found *Key) (auth.Principal, error) {
 	return p, nil
 }
 
-// The refusals of a credential that may be valid. A renewal that gets one is tried again for a while.
+// Temporary refusals for credentials that may be valid. A lease renewal that gets one is retried for a while.
 var (
 	errMayBeNew  = notYet("the key is unknown, and the gateway can't check now whether it's new")
 	errNeverRead = notYet("the gateway hasn't been able to read the registry since it started")
 
-	// ErrMayBeAdopted is errMayBeNew for a credential that may just as well be a platform token, or meant for the API.
+	// ErrMayBeAdopted is like errMayBeNew, but the credential could also be a platform token or meant for the upstream API.
 	ErrMayBeAdopted error = notYet(errMayBeNew.Reason)
 )
 
@@ -126,7 +128,7 @@ func (r *Registry) Principal(key []byte) (p auth.Principal, known bool) {
 	return p, false
 }
 
-// lookUp returns the key that a credential is. For an unknown key in the issued format, both results are nil.
+// lookUp returns the key that matches credential. It returns nil, nil for an unknown key in the issued format.
 func (r *Registry) lookUp(credential []byte) (*Key, error) {
 	form := issuedkey.FormOf(credential)
 	switch {
@@ -165,8 +167,8 @@ func (r *Registry) awaitKeys() error {
 	return f.await(context.Background(), f.unknownKeys, unknownKeyPause+r.config.Timeout)
 }
 
-// CheckKnown returns an *auth.Refusal if the registry may have suspended a project or revoked its keys, but hasn't been
-// read yet. Call it before looking the project up in the policy.
+// CheckKnown returns an *auth.Refusal if the registry hasn't been read yet and could hold a suspension or revocations
+// for the project. Call it before looking up the project in the policy.
 func (r *Registry) CheckKnown(project uuid.UUID) error {
 	r.mu.RLock()
 	loaded := r.loaded

@@ -13,24 +13,24 @@ import (
 const (
 	followInterval = time.Second
 
-	// unknownKeyPause is the least time from one read to the next that unknown keys cause. Anyone can send such keys.
+	// unknownKeyPause is the minimum interval between reads triggered by unknown keys, which anyone can send.
 	unknownKeyPause = 100 * time.Millisecond
 
-	// stalledRead is how long a read may run before that is a problem. Its own time limit may be longer than the ten
-	// seconds in which a revocation has to hold.
+	// stalledRead is how long a read may run before it's reported as a problem. The read's own timeout may exceed the
+	// ten seconds within which a revocation must take effect.
 	stalledRead = 5 * time.Second
 
-	// startWait is how long a starting gateway waits for its first load, before it serves without it.
+	// startWait is how long a gateway waits for the initial load before it starts serving anyway.
 	startWait = 10 * time.Second
 )
 
-// follower has what other goroutines need to ask for a read, and to wait for it.
+// follower lets other goroutines request a read and wait for it.
 type follower struct {
 	next        atomic.Pointer[round] // the read that starts next
-	calls       chan struct{}         // asks for a read at once
-	unknownKeys chan struct{}         // asks for a read after unknownKeyPause
-	waitingKeys atomic.Int64          // number of requests that wait because their key is unknown
-	lent        chan struct{}         // has an element while a search uses the follower's connection
+	calls       chan struct{}         // requests an immediate read
+	unknownKeys chan struct{}         // requests a read after unknownKeyPause
+	waitingKeys atomic.Int64          // number of requests waiting because their key is unknown
+	lent        chan struct{}         // semaphore held while a search borrows the follower's connection
 
 	stop    context.CancelFunc
 	stopped chan struct{}
@@ -44,8 +44,8 @@ type round struct {
 
 func newRound() *round { return &round{done: make(chan struct{})} }
 
-// Follow loads the registry, and keeps up with it until Close. If the database is unavailable, it still returns,
-// and goes on trying.
+// Follow loads the registry and keeps it up to date until Close. If the database is unavailable, Follow returns anyway
+// and retries in the background.
 func Follow(storage changes.Storage, config Config) *Registry {
 	ctx, stop := context.WithCancel(context.Background())
 	r := newRegistry(storage, config)
@@ -85,7 +85,7 @@ func (r *Registry) follow(ctx context.Context) {
 			r.recordRead(current.err)
 		}
 
-		// A review takes time with a large policy file, so a burst of calls doesn't cause one each.
+		// Reviews are slow with a large policy file, so don't run one for every call in a burst.
 		if time.Since(reviewed) >= followInterval/2 {
 			r.review()
 			reviewed = started
@@ -130,7 +130,7 @@ func (r *Registry) readFailure() error {
 	return r.failure
 }
 
-// recordRead keeps the result of a read, and logs the start and the end of an outage.
+// recordRead records the result of a read and logs when an outage starts or ends.
 func (r *Registry) recordRead(err error) {
 	r.mu.Lock()
 	before := r.failure
@@ -148,16 +148,16 @@ func (r *Registry) recordRead(err error) {
 
 var errSlowRead = errors.New("the database didn't respond in time")
 
-// await asks for a read, and returns the result of the first one that starts from now on.
+// await requests a read and returns the result of the next one to start.
 func (f *follower) await(ctx context.Context, ask chan<- struct{}, timeout time.Duration) error {
 	return f.next.Load().await(ctx, ask, timeout)
 }
 
-// await asks for a round that hasn't started yet, and returns its result. With a nil ask, it only waits.
+// await requests a round that hasn't started yet and returns its result. If ask is nil, it just waits.
 func (next *round) await(ctx context.Context, ask chan<- struct{}, timeout time.Duration) error {
 	select {
 	case ask <- struct{}{}:
-	default: // another goroutine has asked already
+	default: // a request is already pending
 	}
 
 	select {
@@ -170,7 +170,7 @@ func (next *round) await(ctx context.Context, ask chan<- struct{}, timeout time.
 	}
 }
 
-// CatchUp returns when the Registry has every change that was committed before the call.
+// CatchUp blocks until the Registry has read every change committed before the call.
 func (r *Registry) CatchUp(ctx context.Context) (err error) {
 	if r.follower == nil {
 		err = r.read(ctx)

@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry/metric"
 )
 
-// Metrics returns the collector of the Registry's [Status].
+// Metrics returns a collector that exports the Registry's [Status].
 func (r *Registry) Metrics() prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		s := r.Status()

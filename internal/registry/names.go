@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// nameIndex has the projects with each name, in any spelling. A name has several only if 0.6.0 has registered them.
+// nameIndex maps normalized names to projects. Registered projects share a name only if 0.6.0 registered them.
 type nameIndex map[string][]uuid.UUID
 
 func (n nameIndex) add(name string, id uuid.UUID) {
@@ -39,14 +39,15 @@ func parseName(value json.RawMessage) (string, error) {
 	return name, err
 }
 
-// readsAsUUID reports whether commands would take a text for a UUID. Their parser ignores any two characters around one.
+// readsAsUUID reports whether CLI commands would parse text as a UUID. Their parser allows an arbitrary character on
+// each side of the UUID.
 func readsAsUUID(text string) bool {
 	_, err := uuid.Parse(text)
 	return err == nil
 }
 
-// checkName refuses a new name that looks like that of another project, also of one in the file: commands find projects
-// by name.
+// checkName refuses a new name that looks like another project's, in either the registry or the policy file, because
+// CLI commands look up projects by name.
 func (d *draft) checkName(id uuid.UUID, name string) error {
 	if name == "" {
 		return nil
@@ -57,7 +58,7 @@ func (d *draft) checkName(id uuid.UUID, name string) error {
 
 	isTaken := slices.ContainsFunc(d.names.with(name), func(other uuid.UUID) bool { return other != id })
 	isTakenInFile := slices.ContainsFunc(d.file.named().names.with(name), func(listed uuid.UUID) bool {
-		return listed != id && d.projects[listed] == nil // the file's name of a registered project has no effect
+		return listed != id && d.projects[listed] == nil // a registered project's name in the file is ignored
 	})
 	if isTaken || isTakenInFile {
 		return refuse(Conflict, "Another project has this name, or one that differs only in letter case, spaces or invisible characters. "+
@@ -66,7 +67,7 @@ func (d *draft) checkName(id uuid.UUID, name string) error {
 	return nil
 }
 
-// Named returns the registered project with a name in any spelling, or none. It refuses to choose between two.
+// Named returns the registered project, if any, that matches name after normalization. It refuses an ambiguous name.
 func (r *Registry) Named(name string) ([]Project, error) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	// loadTimeout is far more than a load takes. It only ends one whose connection has gone silent.
+	// loadTimeout is far longer than a normal load. It exists only to abort a load whose connection has hung.
 	loadTimeout = 2 * time.Minute
 
-	// changesPerRead keeps each read within Config.Timeout, also after a large import or a long outage.
+	// changesPerRead keeps each read within Config.Timeout, even after a large import or a long outage.
 	changesPerRead = 1000
 )
 
@@ -43,7 +43,7 @@ func (r *Registry) readChanges(ctx context.Context) error {
 	case isRestored:
 		return r.load(ctx)
 	}
-	return r.readPages(ctx) // the new connection leads to a server that has the last change
+	return r.readPages(ctx) // the new connection reached a server that has the last change
 }
 
 func (r *Registry) readPages(ctx context.Context) error {
@@ -55,7 +55,7 @@ func (r *Registry) readPages(ctx context.Context) error {
 	}
 }
 
-// readPage applies the changes after the state's last one. It reads that one again, to notice a restore.
+// readPage reads and applies one page of new changes. It also rereads the last applied change to detect a restore.
 func (r *Registry) readPage(ctx context.Context) (hasMore bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, r.config.Timeout)
 	defer cancel()
@@ -90,7 +90,7 @@ func (r *Registry) readPage(ctx context.Context) (hasMore bool, err error) {
 	return len(page) >= changesPerRead, nil
 }
 
-// load replaces the state with the latest change of each project and key. The old state applies until then.
+// load rebuilds the state from the latest change to each project and key. The old state stays in effect meanwhile.
 func (r *Registry) load(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()

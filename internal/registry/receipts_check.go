@@ -8,16 +8,17 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// verdict says which receipts a state has. The receipt of the state's last change is in neither list: it has to be kept.
+// verdict is the result of checking receipts against a state. The receipt for the state's last change must be kept, so
+// it appears in neither list.
 type verdict struct {
-	of   *state           // only for comparing with the current one
-	last changes.Position // the state's last change at the time
+	of   *state           // state that was checked; only compared with the current state
+	last changes.Position // the state's last change at the time of the check
 
-	covered []Receipt // their changes come before the last one, or their loss was accepted
-	missing []Receipt // the newest first
+	covered []Receipt // changes that precede last, or whose loss was accepted
+	missing []Receipt // newest first
 }
 
-// check looks receipts up in the registry. After an error, it's unknown what the registry lacks.
+// check looks up receipts in the registry. If it fails, it's unknown which changes are missing.
 func (r *Registry) check(ctx context.Context, receipts []Receipt) (v verdict, err error) {
 	if err := r.catchUpTo(ctx, receipts); err != nil {
 		return v, err
@@ -29,7 +30,8 @@ func (r *Registry) check(ctx context.Context, receipts []Receipt) (v verdict, er
 		return v, nil
 	}
 
-	// The state has only the latest changes, so the table has to tell. It speaks for the state if it has its last change.
+	// The state holds only the latest changes, so query the table. The result is valid only if the table still contains
+	// the state's last change.
 	numbers := []int64{last.Number}
 	for _, receipt := range open {
 		numbers = append(numbers, receipt.Number)
@@ -53,8 +55,8 @@ func (r *Registry) check(ctx context.Context, receipts []Receipt) (v verdict, er
 	return v, nil
 }
 
-// catchUpTo tries to read up to the highest of the receipts. If its server doesn't have that much, the database may have
-// moved, so it connects again.
+// catchUpTo tries to read up to the highest-numbered receipt. If the server is behind that receipt, the database may
+// have moved, so it reconnects.
 func (r *Registry) catchUpTo(ctx context.Context, receipts []Receipt) error {
 	isBehind := func() bool {
 		v, open := r.classify(receipts)
@@ -71,7 +73,7 @@ func (r *Registry) catchUpTo(ctx context.Context, receipts []Receipt) error {
 	return r.CatchUp(ctx)
 }
 
-// classify returns the verdict as far as the state can give it, and the receipts that have to be looked up in the table.
+// classify returns a partial verdict based on the state alone, along with the receipts that need a table lookup.
 func (r *Registry) classify(receipts []Receipt) (v verdict, open []Receipt) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -6,18 +6,18 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
-// Refusal is the error for a call that breaks a rule. Nothing has changed.
+// Refusal is the error returned when the registry rejects a call. Nothing was changed.
 type Refusal struct {
 	Reason Reason
-	Text   string // a sentence for the caller, without any key
+	Text   string // message for the client; never contains a key
 }
 
 func (r *Refusal) Error() string { return r.Text }
 
-// Reason is the kind of a Refusal.
+// Reason classifies a Refusal.
 type Reason int
 
-// The reasons.
+// Reasons for a Refusal.
 const (
 	Invalid Reason = iota
 	NotFound

@@ -17,13 +17,13 @@ import (
 
 // Config configures a Registry.
 type Config struct {
-	Managers []uuid.UUID           // projects whose keys may make calls
-	File     func() *policy.Policy // returns the current policy of the file; nil means no file
-	Timeout  time.Duration         // time limit for one read or append; 0 means that of a load
+	Managers []uuid.UUID           // projects whose keys may use the registry API
+	File     func() *policy.Policy // returns the current policy file; nil if there is no file
+	Timeout  time.Duration         // timeout for one read or append; 0 means loadTimeout
 	Logger   *slog.Logger          // nil means the default logger
 }
 
-// Registry is a gateway's or a command's copy of the registry. It's safe for concurrent use.
+// Registry is an in-memory copy of the registry, used by a gateway or a CLI command. It's safe for concurrent use.
 type Registry struct {
 	config  Config
 	storage changes.Storage
@@ -31,20 +31,20 @@ type Registry struct {
 	mu       sync.RWMutex // never held during I/O
 	state    *state
 	loaded   bool  // true once a read has succeeded
-	failure  error // error of the last read
+	failure  error // error from the last read
 	findings findings
 	reserved map[uuid.UUID]bool // see Reserve
 
-	readingSince time.Time // start of the running read; zero between two reads
+	readingSince time.Time // start of the in-flight read; zero between reads
 	lastWrite    lastWrite
-	remembered   []Receipt // of changes that this gateway has confirmed or read, but that the state may lack
-	missing      []Receipt // of changes that the registry lacks, the newest first; replaced, never changed
+	remembered   []Receipt // changes that this gateway confirmed or read but the state may lack
+	missing      []Receipt // changes missing from the registry, newest first; copy-on-write
 
-	first changes.Position // tells this registry from others; only the goroutine that reads uses it
+	first changes.Position // first change, which identifies this registry; used only by the reading goroutine
 
 	file          atomic.Pointer[fileView]
 	fileMu        sync.Mutex     // held while file is replaced
-	writing       chan struct{}  // has an element while a call writes
+	writing       chan struct{}  // semaphore held during a write
 	follower      *follower      // nil for a Registry from Load
 	receiptKeeper *receiptKeeper // nil until KeepReceipts
 }
@@ -58,7 +58,7 @@ func newRegistry(storage changes.Storage, config Config) *Registry {
 	return &Registry{config: config, storage: storage, state: newState(), reserved: map[uuid.UUID]bool{}, writing: make(chan struct{}, 1)}
 }
 
-// Load reads the registry once, for a command. The result isn't safe for concurrent calls, and needs no Close.
+// Load reads the registry once, for a CLI command. The result isn't safe for concurrent use and doesn't need closing.
 func Load(ctx context.Context, storage changes.Storage, config Config) (*Registry, error) {
 	r := newRegistry(storage, config)
 	if err := r.read(ctx); err != nil {
@@ -68,12 +68,13 @@ func Load(ctx context.Context, storage changes.Storage, config Config) (*Registr
 	return r, nil
 }
 
-// IsManager reports whether the keys of a project may make calls.
+// IsManager reports whether a project's keys may use the registry API.
 func (r *Registry) IsManager(project uuid.UUID) bool {
 	return slices.Contains(r.config.Managers, project)
 }
 
-// Reserve keeps calls from registering projects that an app's guard trusts, like those that a route names.
+// Reserve prevents the API from registering projects that an app's guard trusts. Projects listed in a route get the
+// same protection.
 func (r *Registry) Reserve(projects []uuid.UUID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -85,14 +86,14 @@ func (r *Registry) Reserve(projects []uuid.UUID) {
 // Status describes a Registry.
 type Status struct {
 	Loaded       bool  // true once the registry has been read
-	Up           bool  // true if the last read has succeeded
+	Up           bool  // true if the last read succeeded
 	LacksChanges bool  // true if the registry lacks confirmed changes
 	Change       int64 // number of the last change that has been read
-	Projects     int   // number of projects, without the removed ones
+	Projects     int   // number of projects, excluding removed ones
 	Keys         int   // number of issued and adopted keys in memory
 }
 
-// Status describes the Registry, which may be nil.
+// Status returns the current status. r may be nil.
 func (r *Registry) Status() Status {
 	if r == nil {
 		return Status{}

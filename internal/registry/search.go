@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// lastForSearch catches up, and returns the change that the server of a search has to have.
+// lastForSearch catches up and returns the last change, which a server must have in order to serve a search.
 func (r *Registry) lastForSearch(ctx context.Context) (changes.Position, error) {
 	if err := r.CatchUp(ctx); err != nil {
 		return changes.Position{}, err
@@ -18,10 +18,10 @@ func (r *Registry) lastForSearch(ctx context.Context) (changes.Position, error) 
 	return r.lastChange(), nil
 }
 
-// search returns the changes that a query selects, up to q.Needs. The query needs a Limit.
+// search returns the changes selected by q, up to q.Needs. q.Limit must be set.
 //
-// Only the follower checks its server. The searchers' connections may lead to a former primary, which lacks the latest
-// changes, or has some that were never confirmed. So a search returns only what the follower has seen too.
+// Only the follower verifies its server. A search connection may reach a former primary, which may lack recent changes
+// or hold unconfirmed ones, so search returns only changes that the follower has also seen.
 func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Duration) ([]decodedChange, error) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -30,7 +30,7 @@ func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Dur
 	if errors.Is(err, changes.ErrMissingChange) {
 		r.storage.Reconnect(changes.Searchers)
 	}
-	if err != nil && limited.Err() == nil && r.follower != nil { // a search that was too slow would hold the follower up
+	if err != nil && limited.Err() == nil && r.follower != nil { // retrying after a timeout would stall the follower
 		found, err = r.searchAsFollower(limited, q)
 	}
 	if err != nil {
@@ -40,7 +40,8 @@ func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Dur
 	return slices.DeleteFunc(found, func(change decodedChange) bool { return change.Number > q.Needs.Number }), nil
 }
 
-// searchAsFollower borrows the follower's connection. Searches take turns, so that the follower waits for one at most.
+// searchAsFollower runs a search on the follower's connection. These searches are serialized so that the follower never
+// waits for more than one.
 func (r *Registry) searchAsFollower(ctx context.Context, q changes.Query) ([]decodedChange, error) {
 	select {
 	case r.follower.lent <- struct{}{}:
@@ -49,7 +50,7 @@ func (r *Registry) searchAsFollower(ctx context.Context, q changes.Query) ([]dec
 		return nil, errSlowRead
 	}
 
-	// A canceled read closes its connection, and the next one might lead to the former primary.
+	// Canceling the read would close the connection, and its replacement might reach the former primary.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Timeout)
 	defer cancel()
 

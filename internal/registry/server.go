@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// probeInterval leaves a gateway time to move within the ten seconds that a revocation may take.
+// probeInterval gives a gateway time to switch servers within the ten seconds allowed for a revocation to take effect.
 const probeInterval = 5 * time.Second
 
 var errOtherRegistry = errors.New("its database now has another registry, whose first change differs; " +
@@ -29,14 +29,14 @@ func (r *Registry) positions(ctx context.Context, q changes.Query) (map[changes.
 	return found, err
 }
 
-// loadFirst finds out the registry's first change, unless that is known. Only the goroutine that reads may call it.
+// loadFirst looks up the registry's first change if it isn't already known. Only the reading goroutine may call it.
 func (r *Registry) loadFirst(ctx context.Context) error {
 	if r.first.Number > 0 || r.state.last.Number == 0 {
 		return nil
 	}
 
 	has, err := r.positions(ctx, changes.Query{Numbers: []int64{1, r.state.last.Number}, Follows: true})
-	if err != nil || !has[r.state.last] { // the next read deals with a table that has changed meanwhile
+	if err != nil || !has[r.state.last] { // if the table just changed, the next read handles it
 		return err
 	}
 	for position := range has {
@@ -47,8 +47,9 @@ func (r *Registry) loadFirst(ctx context.Context) error {
 	return nil
 }
 
-// confirmRestore is called when a read has missed the state's last change. It reports whether the registry has really
-// gone back. A server that only looks like that gives an error. Only the goroutine that reads may call it.
+// confirmRestore reports whether the registry was really restored, after a read failed to find the state's last change.
+// It returns an error if the server can't commit, is empty or holds a different registry. Only the reading goroutine
+// may call it.
 func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err error) {
 	r.storage.Reconnect(changes.Readers)
 
@@ -67,8 +68,8 @@ func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err err
 	return true, nil
 }
 
-// probe looks for a newer server until ctx ends: see [ReceiptsConfig.Probes]. It has a connection of its
-// own for that. If the follower got a new one without evidence, it could end up at a former primary.
+// probe looks for a newer server until ctx is done; see [ReceiptsConfig.Probes]. It uses a separate connection, because
+// reconnecting the follower speculatively could land it on a former primary.
 func (r *Registry) probe(ctx context.Context) {
 	for wait.Sleep(ctx, probeInterval) {
 		if r.hasNewerServer(ctx) {
@@ -77,8 +78,7 @@ func (r *Registry) probe(ctx context.Context) {
 	}
 }
 
-// hasNewerServer reports whether a new connection leads to a server that can commit, and has a change that the follower
-// doesn't find.
+// hasNewerServer reports whether a new connection reaches a server that can commit and has a change that the follower can't see.
 func (r *Registry) hasNewerServer(ctx context.Context) bool {
 	next := r.Status().Change + 1
 	hasNext := func(commits bool) bool {
@@ -93,8 +93,8 @@ func (r *Registry) hasNewerServer(ctx context.Context) bool {
 	return hasNext(true)
 }
 
-// reconnectLagging is called when an append has found another end of the table than the follower does, so that the two use
-// different servers. It connects the one again that has less, and returns the error for the call.
+// reconnectLagging is called when the writer and the follower disagree about the last change, which means that they're
+// on different servers. It reconnects whichever is behind and returns the error to report to the client.
 func (r *Registry) reconnectLagging(appendErr error) error {
 	if errors.Is(appendErr, changes.ErrOlder) {
 		r.storage.Reconnect(changes.Writer)

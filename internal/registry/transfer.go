@@ -17,21 +17,21 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// ImportResult says what Import has done with the projects of the file.
+// ImportResult describes what Import did with the projects in the policy file.
 type ImportResult struct {
 	Added       []uuid.UUID
-	Existing    []uuid.UUID      // the registry had them already; they got only the file's revocations and its suspension
-	Skipped     []SkippedProject // they have to stay in the file
+	Existing    []uuid.UUID      // already registered; only revocations and suspensions were copied
+	Skipped     []SkippedProject // must stay in the file
 	Revocations int              // number of revocations that were added
 }
 
-// SkippedProject is a project that Import has left out.
+// SkippedProject is a project that Import skipped.
 type SkippedProject struct {
 	Project uuid.UUID
 	Why     string // a phrase like "it's a manager"
 }
 
-// Import copies the projects of the file and their revocations, all or none. Repeating it changes nothing.
+// Import atomically copies the policy file's projects and their revocations into the registry. It's idempotent.
 func (r *Registry) Import(ctx context.Context) (result ImportResult, err error) {
 	err = r.write(ctx, Author{RequestID: uuid.NewString(), KeyID: "gateway registry import"}, func(d *draft) error {
 		i := importer{draft: d, newNames: nameIndex{}}
@@ -73,7 +73,7 @@ func (r *Registry) whyNotImported(d *draft, id uuid.UUID) string {
 type importer struct {
 	*draft
 	ImportResult
-	newNames nameIndex // the added projects
+	newNames nameIndex // names of the projects added so far
 }
 
 // add puts the changes for one project into the draft. Its revocations come first, so that a gateway that reads the
@@ -109,8 +109,8 @@ func (i *importer) add(id uuid.UUID) error {
 	return nil
 }
 
-// addRevocations revokes each id that the file revokes, or fails. The file has an odd item both as it's written and as it
-// was probably meant, and a key may have either id.
+// addRevocations revokes every id that the policy file revokes, or returns an error. For a malformed item, that
+// includes both the literal text and the id that was probably intended, since a key could have either.
 func (i *importer) addRevocations(id uuid.UUID, existing *project) error {
 	inFile := i.file.file.Project(id)
 	if inFile.HidesRevokedIDs() {
@@ -132,7 +132,7 @@ func (i *importer) addRevocations(id uuid.UUID, existing *project) error {
 	return nil
 }
 
-// suspend keeps the file's suspension of a registered project, which would end when its entry is taken out of the file.
+// suspend copies a registered project's suspension from the policy file, so that removing the file's entry doesn't lift it.
 func (i *importer) suspend(id uuid.UUID, entry Entry, suspension string) {
 	if !entry.Removed && isStricter(suspension, entry.Suspended) {
 		entry.Suspended = suspension
@@ -147,13 +147,13 @@ func suspensionOf(p policy.Project) string {
 	return p.Suspension
 }
 
-// entryIn returns the entry of a project in the file, with the checks of a call.
+// entryIn converts a project in the policy file to an Entry, applying the same validation as the API.
 func entryIn(file *policy.Policy, id uuid.UUID) (Entry, error) {
 	p := file.Project(id)
 	patch := members{}
 	for name, text := range map[string]string{"name": p.Name, "plan": p.Plan, "suspended": suspensionOf(p)} {
 		if text != "" {
-			patch[name], _ = json.Marshal(text) // a string can't fail
+			patch[name], _ = json.Marshal(text) // can't fail for a string
 		}
 	}
 	for _, limit := range ownLimits(file, id) {
@@ -162,7 +162,7 @@ func entryIn(file *policy.Policy, id uuid.UUID) (Entry, error) {
 	return Entry{}.patched(patch, file)
 }
 
-// LimitValue returns the JSON of a limit: a number, a word, or null if it's unlimited.
+// LimitValue encodes a limit as a JSON number or string, or as null if it's unlimited.
 func LimitValue(limit policy.Explanation) json.RawMessage {
 	if _, err := strconv.ParseInt(limit.Value, 10, 64); err == nil {
 		return json.RawMessage(limit.Value)
@@ -173,7 +173,7 @@ func LimitValue(limit policy.Explanation) json.RawMessage {
 	return json.RawMessage(strconv.Quote(limit.Value))
 }
 
-// Copy fills an empty registry with all changes of another, all or none. It returns their number.
+// Copy atomically copies all changes from one registry into an empty one. It returns the number of changes copied.
 func Copy(ctx context.Context, from, to changes.Storage) (int, error) {
 	var all []changes.Change
 	err := from.Read(ctx, changes.Query{}, func(change changes.Change) error {

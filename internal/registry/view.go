@@ -9,14 +9,14 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// Policy returns the file's policy with the registered projects in it. It shows later changes of the registry too, and
-// stays the same value until the file changes.
+// Policy returns the policy file combined with the registered projects. The result reflects later registry changes, and
+// the same pointer is returned until the file changes.
 func (r *Registry) Policy() *policy.Policy { return r.fileView().combined }
 
-// PolicyVersion returns a comparable value that differs after each change of what Policy shows.
+// PolicyVersion returns a comparable value that changes whenever the contents of Policy change.
 func (r *Registry) PolicyVersion() any { return [2]any{r.config.File(), r.lastChange()} }
 
-// View returns the registered projects, for a version of the file that isn't the current one.
+// View returns the registered projects, for combining with a version of the policy file other than the current one.
 func (r *Registry) View() policy.Registry { return policyView{r} }
 
 // fileView is what the Registry derives from one version of the policy file.
@@ -43,19 +43,19 @@ func (r *Registry) fileView() *fileView {
 	return view
 }
 
-// isEnoughFor reports whether the file alone may admit a project. An entry with only allowed_ips is usually that of a
-// registered project, since the registry has no lists.
+// isEnoughFor reports whether a project can be admitted based on the policy file alone. An entry with only allowed_ips
+// doesn't qualify: it usually belongs to a registered project, since the registry can't store allowlists.
 func (v *fileView) isEnoughFor(id uuid.UUID) bool {
 	entry := v.file.Project(id)
 	return v.named().privileged[id] || (entry.Listed() && !entry.HasOnlyAllowedIPs)
 }
 
-// namedProjects says which projects a policy file names.
+// namedProjects indexes the projects that a policy file mentions.
 type namedProjects struct {
 	listed     []uuid.UUID        // the projects with an entry, in order
-	privileged map[uuid.UUID]bool // the projects in a route or an issuer
+	privileged map[uuid.UUID]bool // the projects referenced by a route or an issuer
 	projects   map[uuid.UUID]bool // both of the above
-	names      nameIndex          // the listed projects
+	names      nameIndex          // names of the listed projects
 }
 
 func namedIn(file *policy.Policy) namedProjects {
@@ -87,7 +87,7 @@ func namedIn(file *policy.Policy) namedProjects {
 	return n
 }
 
-// policyView shows the state to the policy.
+// policyView exposes the state as a policy.Registry.
 type policyView struct{ r *Registry }
 
 var _ policy.Registry = policyView{}

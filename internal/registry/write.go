@@ -14,20 +14,21 @@ import (
 )
 
 const (
-	// minWriteWait is how long a call tries at least, while other calls get ahead of it.
+	// minWriteWait is the minimum time that a write keeps trying when it contends with other writes.
 	minWriteWait = 10 * time.Second
 
-	// failedWriteAge is how long a failed write is a problem. Only another write would show that its cause has ended.
+	// failedWriteAge is how long a failed write is reported as a problem. The report has to expire because only another
+	// write could show that the cause is gone.
 	failedWriteAge = time.Minute
 )
 
-// Author says who makes a change.
+// Author identifies who made a change.
 type Author struct {
 	RequestID string
 	KeyID     string // id of the manager's key, or the name of a command
 }
 
-// by returns the author's key id as a text that any database can store. A signed key may have any id.
+// by returns the author's key id in a form that any database can store, since signed keys can have arbitrary ids.
 func (a Author) by() string {
 	id := fmt.Sprintf("%.*s", maxKeyID, mask.Tokens(a.KeyID))
 	if !isPrintable(id) {
@@ -36,7 +37,7 @@ func (a Author) by() string {
 	return id
 }
 
-// draft collects the changes of one call, and has the state to check them against.
+// draft collects the changes made by one call, along with the state to validate them against.
 type draft struct {
 	*state
 	file    *fileView
@@ -51,14 +52,15 @@ func (d *draft) putKey(k Key) {
 	d.changes = append(d.changes, changes.Change{Project: k.Project, KeyID: k.ID, State: k.encode()})
 }
 
-// write commits the changes that decide puts into a draft. It calls decide again whenever another gateway has written
-// first. The error is that of decide, a [changes.ErrNotApplied], or one after which the outcome is unknown.
+// write commits the changes that decide adds to a draft, calling decide again whenever another gateway writes first. If
+// the error comes from decide or matches [changes.ErrNotApplied], nothing was stored. After any other error, the
+// outcome is unknown.
 func (r *Registry) write(ctx context.Context, author Author, decide func(*draft) error) error {
 	if err := r.writeSerially(ctx, author, decide); err != nil {
 		return err
 	}
 
-	// The change holds without its receipt too, so a failing store only delays the call.
+	// The change is valid without its receipt, so a failing receipt store only delays the call.
 	if r.receiptKeeper != nil {
 		_ = r.receiptKeeper.await(ctx, receiptWait)
 	}
@@ -70,7 +72,7 @@ func (r *Registry) writeSerially(ctx context.Context, author Author, decide func
 		return notApplied(err)
 	}
 
-	// The calls of one gateway take turns, because of several at once only one could succeed.
+	// Serialize this gateway's writes, since only one of several concurrent appends could succeed.
 	limited, cancel := context.WithTimeout(ctx, max(minWriteWait, r.config.Timeout))
 	defer cancel()
 	select {
@@ -108,10 +110,10 @@ func (r *Registry) lastChange() changes.Position {
 	return r.state.last
 }
 
-// attempt decides and appends once. last is the change that it has tried to continue from.
+// attempt calls decide and tries once to append the result. last is the change that it tried to append after.
 func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draft) error) (last changes.Position, err error) {
 	d := draft{file: r.fileView()}
-	d.file.named() // works it out now, without the mutex
+	d.file.named() // compute the cached value before taking the mutex
 
 	r.mu.RLock()
 	d.state = r.state
@@ -152,7 +154,7 @@ func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draf
 
 // lastWrite is the result of the last write.
 type lastWrite struct {
-	err error // nil if it has succeeded
+	err error // nil if the write succeeded
 	at  time.Time
 }
 
@@ -162,7 +164,7 @@ func (r *Registry) recordWrite(err error) {
 	r.lastWrite = lastWrite{err, time.Now()}
 }
 
-// writeFailure returns the error of the last write, if that was recent. The caller holds the mutex.
+// writeFailure returns the error from the last write if it failed recently. The caller holds the mutex.
 func (r *Registry) writeFailure() error {
 	if time.Since(r.lastWrite.at) > failedWriteAge {
 		return nil

@@ -1,5 +1,5 @@
-// Package changes is the contract between the registry and the databases that hold it: one table of changes, to which
-// rows are only added. It's apart from package registry, so that a store links neither the policy nor the credentials.
+// Package changes defines the interface between the registry and its database: a single append-only table of changes.
+// It's separate from package registry so that stores don't have to link the policy and credential code.
 package changes
 
 import (
@@ -12,10 +12,10 @@ import (
 	"github.com/google/uuid"
 )
 
-// Position identifies a change. The zero Position stands before the first one.
+// Position identifies a change. The zero Position precedes the first change.
 type Position struct {
-	Number int64     // counts from 1, without gaps
-	Stamp  uuid.UUID // random; after a restore, it tells two changes with one number apart
+	Number int64     // starts at 1, with no gaps
+	Stamp  uuid.UUID // random; distinguishes changes when a restore causes a number to be reused
 }
 
 // Change is the new state of one project or key.
@@ -25,65 +25,65 @@ type Change struct {
 	RequestID string
 	By        string // key id of the manager, or the name of a command
 	Project   uuid.UUID
-	KeyID     string          // empty for a change of the project itself
+	KeyID     string          // empty for a change to the project itself
 	State     json.RawMessage // a JSON object, which the storage returns byte for byte
 }
 
 // Query selects changes. The zero Query selects all.
 type Query struct {
-	From    int64     // lowest number
-	Project uuid.UUID // if it isn't Nil, only the changes of this project and its keys
-	NoKeys  bool      // true leaves out the changes of keys
+	From    int64     // lowest change number to include
+	Project uuid.UUID // if not Nil, selects only changes to this project and its keys
+	NoKeys  bool      // excludes changes to keys
 
-	// Latest keeps only the change with the highest number for each project and each key, of those that the fields
-	// above select. The changes then come in any order, and Limit has to be 0.
+	// Latest narrows the selection to the highest-numbered change for each project and key. The results are unordered,
+	// and Limit must be 0.
 	Latest bool
 
-	Limit int // largest number of changes; 0 means no limit
+	Limit int // maximum number of changes; 0 means no limit
 
-	// Needs makes the read fail with ErrMissingChange unless the table has this change. The zero Position needs nothing, and
-	// is the only one that can be combined with Latest.
+	// Needs, if nonzero, makes the read fail with ErrMissingChange unless the table contains this change. It can't be
+	// combined with Latest.
 	Needs Position
 
 	// Follows marks a read that keeps a gateway up to date. It never waits for the other reads, which may be slow.
 	Follows bool
 
-	// Probes marks a read that looks for a newer server. It has a connection of its own, because that is replaced often.
+	// Probes marks a read that looks for a newer server. It uses a dedicated connection because probes reconnect often.
 	Probes bool
 
-	// Numbers selects the changes with these numbers, in any order. If it isn't empty, only Follows, Probes and Commits may
-	// be set.
+	// Numbers selects changes by number. The results are unordered. It can be combined only with Follows, Probes and Commits.
 	Numbers []int64
 
-	// Commits makes the read fail unless its server could confirm an Append, which a former primary can't. It waits for a
-	// running Append.
+	// Commits makes the read fail unless the server is able to confirm an Append, which rules out a former primary. The
+	// read waits for any in-flight Append.
 	Commits bool
 }
 
-// Connections names some of a storage's connections to its server.
+// Connections identifies a group of a Storage's database connections.
 type Connections int
 
-// The connections, by their use.
+// Connection groups, by purpose.
 const (
-	Readers   Connections = iota // for the reads with Query.Follows, and the searchers too
-	Searchers                    // for the reads with neither Query.Follows nor Query.Probes
-	Prober                       // for the reads with Query.Probes
-	Writer                       // for Append
+	Readers   Connections = iota // reads with Query.Follows; also includes Searchers
+	Searchers                    // reads with neither Query.Follows nor Query.Probes
+	Prober                       // reads with Query.Probes
+	Writer                       // calls to Append
 )
 
-// ErrMissingChange is the error of a read whose server doesn't have [Query.Needs]. Nothing was visited.
+// ErrMissingChange is returned by a read if the server doesn't have [Query.Needs]. No changes were visited.
 var ErrMissingChange = errors.New("its server is missing the last change; if that is a former primary, stop it")
 
-// Errors of [Storage.Append]. After any other error, the changes may be stored or not.
+// Errors returned by [Storage.Append]. After any other error, the changes may or may not have been stored.
 var (
 	ErrBehind     = errors.New("the registry has changed meanwhile") // nothing was stored
 	ErrNotApplied = errors.New("the change was not applied")
 
-	// ErrOlder is the ErrBehind of a table that hasn't grown, but lacks the caller's last change.
+	// ErrOlder wraps ErrBehind. It means that the table hasn't grown but is missing the caller's last change.
 	ErrOlder = fmt.Errorf("%w, and has lost a change", ErrBehind)
 )
 
-// CheckLast returns the error of an Append after last to a table that ends with found, or nil if they're the same.
+// CheckLast compares the last change that the caller of Append expects with the one found in the table. It returns nil
+// if they match, or else the error that Append should return.
 func CheckLast(last, found Position) error {
 	switch {
 	case found == last:
@@ -94,20 +94,21 @@ func CheckLast(last, found Position) error {
 	return ErrOlder
 }
 
-// Storage holds the table. It's safe for concurrent use, and only the context limits how long a call takes.
+// Storage holds the table. It's safe for concurrent use. Calls have no timeout other than their context's.
 type Storage interface {
-	// Read calls visit with each selected change, the oldest first. All come from one moment of the table. An error of
-	// visit ends the call, and is returned. Read never waits for an Append, and visit may keep the change.
+	// Read calls visit for each selected change, oldest first, from a consistent snapshot of the table. If visit
+	// returns an error, Read stops and returns it. visit may retain the change. Read doesn't wait for an Append unless
+	// [Query.Commits] is set.
 	Read(ctx context.Context, q Query, visit func(Change) error) error
 
-	// Append adds all changes or none. Their numbers continue from last. It returns the error of [CheckLast] unless last is
-	// the table's last change, or the zero Position for an empty table.
+	// Append atomically adds changes, whose numbers continue from last. last must be the table's last change, or the
+	// zero Position if the table is empty. Otherwise Append returns the error from [CheckLast].
 	//
-	// When it returns nil, the table is as durable as a lease, up to the last change. That also holds if there was
-	// nothing to add, because the caller may be repeating a call whose outcome was unknown.
+	// On success, the whole table up to the last change is as durable as a lease. This holds even if there was nothing
+	// to add, because the caller may be retrying a call whose outcome was unknown.
 	Append(ctx context.Context, last Position, changes []Change) error
 
-	// Reconnect makes later calls use new connections, because the database may have moved. It doesn't wait.
+	// Reconnect makes later calls use new connections, in case the database has moved. It doesn't block.
 	Reconnect(which Connections)
 
 	Close() error

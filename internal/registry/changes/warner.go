@@ -1,7 +1,7 @@
 package changes
 
-// Warner is a Storage that can be set up badly.
+// Warner is implemented by a Storage that can detect configuration problems.
 type Warner interface {
-	// Warnings returns what the last read with [Query.Latest] has found. It does no I/O.
+	// Warnings returns the problems found by the last read with [Query.Latest]. It does no I/O.
 	Warnings() []string
 }

@@ -1,4 +1,4 @@
-// Package changestest has the tests that every changes.Storage has to pass.
+// Package changestest provides conformance tests for implementations of changes.Storage.
 package changestest
 
 import (
@@ -22,7 +22,7 @@ var (
 	start  = time.Date(2026, 3, 31, 23, 59, 59, 0, time.UTC)
 )
 
-// Run runs the tests. open returns two storages of one new, empty table. They may be the same.
+// Run runs the conformance tests. open must return two storages, possibly identical, that share a new, empty table.
 func Run(t *testing.T, open func(*testing.T) (first, second changes.Storage)) {
 	for name, test := range map[string]func(*testing.T, changes.Storage, changes.Storage){
 		"Queries":                queries,
@@ -41,7 +41,7 @@ func Run(t *testing.T, open func(*testing.T) (first, second changes.Storage)) {
 	}
 }
 
-// After returns n changes that continue from last, each of a new project.
+// After returns n changes that continue from last, each for a new project.
 func After(last changes.Position, n int) []changes.Change {
 	list := make([]changes.Change, n)
 	for i := range list {
@@ -58,7 +58,7 @@ func After(last changes.Position, n int) []changes.Change {
 	return list
 }
 
-// Fill adds n changes to an empty table, and returns them.
+// Fill adds n changes to an empty table and returns them.
 func Fill(t testing.TB, s changes.Storage, n int) []changes.Change {
 	t.Helper()
 	list := After(changes.Position{}, n)
@@ -111,7 +111,7 @@ func queries(t *testing.T, writer, reader changes.Storage) {
 		list[i].Project = subject.project
 		list[i].KeyID = subject.keyID
 	}
-	list[0].State = []byte(`{ "z": 1.0, "z": "<\u0000ü\"'\\>",  "a": null }`) // a storage that parsed it would change it
+	list[0].State = []byte(`{ "z": 1.0, "z": "<\u0000ü\"'\\>",  "a": null }`) // wouldn't survive being parsed and re-encoded
 	list[0].RequestID = ""
 	list[5].Time = start // its writer's clock was behind
 	wantAppend(t, writer, changes.Position{}, list, nil)
@@ -184,7 +184,7 @@ func appendChecksLastChange(t *testing.T, first, second changes.Storage) {
 	Want(t, first, append(list, more...))
 }
 
-// OneOfManyAppendsWins is one of the tests of Run. It needs an empty table.
+// OneOfManyAppendsWins checks that exactly one of several concurrent appends succeeds. It's part of Run and needs an empty table.
 func OneOfManyAppendsWins(t *testing.T, first, second changes.Storage) {
 	type result struct {
 		list []changes.Change
@@ -248,7 +248,8 @@ func visitorEndsRead(t *testing.T, s, _ changes.Storage) {
 	Want(t, s, list)
 }
 
-// slowReadStopsNothing follows and appends while searches hang, and checks that those still see one moment of the table.
+// slowReadStopsNothing checks that stalled searches don't block appends or follower reads, and that they still see a
+// consistent snapshot.
 func slowReadStopsNothing(t *testing.T, s, _ changes.Storage) {
 	list := Fill(t, s, 2)
 
@@ -259,7 +260,7 @@ func slowReadStopsNothing(t *testing.T, s, _ changes.Storage) {
 	for range searches {
 		go func() {
 			visits := 0
-			_ = s.Read(t.Context(), changes.Query{Limit: 1000}, func(changes.Change) error { // the count shows an error
+			_ = s.Read(t.Context(), changes.Query{Limit: 1000}, func(changes.Change) error { // an error shows up as a wrong count
 				if visits++; visits == 1 {
 					hanging <- struct{}{}
 					<-resume
