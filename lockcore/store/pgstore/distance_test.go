@@ -243,12 +243,12 @@ func TestRowFailures_AreAProblemWhileTheyLast(t *testing.T) {
 func TestRowFailures_MakeOneProblemForEachCause(t *testing.T) {
 	s := &pgStore{failures: newRowFailures()}
 	fail := func(project uuid.UUID, command lockcore.Command, by blocker) {
-		s.failures.add(project, health.RowBusy, time.Now().Add(-shortestSeries))
-		for range fewestFailures {
+		s.failures.add(project, health.RowBusy, time.Now().Add(-minSeriesDuration))
+		for range minFailures {
 			_ = s.failOnRow(project, command, by, errBlocked)
 		}
 	}
-	for range namedProjects + 2 {
+	for range maxListedProjects + 2 {
 		fail(uuid.New(), acquire("key", me), blocker{isSession: true})
 	}
 	busy := uuid.New()

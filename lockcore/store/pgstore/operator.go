@@ -14,9 +14,9 @@ import (
 
 const operatorTimeout = time.Minute
 
-// operate runs the transaction of an operator's command. It waits long for blocked projects, and fails unless it can
+// transactAsOperator runs the transaction of an operator's command. It waits long for blocked projects, and fails unless it can
 // lock all of them.
-func (s *pgStore) operate(ctx context.Context, wanted scope, change func(*records) error) error {
+func (s *pgStore) transactAsOperator(ctx context.Context, wanted scope, change func(*records) error) error {
 	ctx, cancel := context.WithTimeout(ctx, operatorTimeout)
 	defer cancel()
 
@@ -38,7 +38,7 @@ func (s *pgStore) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, 
 	var wanted scope
 	wanted.addProject(project)
 
-	err = s.operate(ctx, wanted, func(r *records) error {
+	err = s.transactAsOperator(ctx, wanted, func(r *records) error {
 		freed = r.projects[project].leases
 		r.projects[project].leases = 0
 		r.more.Queue(deleteAll, project, notification(store.LockID{Project: project}))
@@ -79,7 +79,7 @@ func (s *pgStore) Import(ctx context.Context, snapshot store.Snapshot) error {
 		wanted.locks.add(lock.Project, lock.Key)
 	}
 
-	return s.operate(ctx, wanted, func(r *records) error {
+	return s.transactAsOperator(ctx, wanted, func(r *records) error {
 		for id, p := range r.projects {
 			p.lastFencingToken = max(p.lastFencingToken, snapshot.Fences[id])
 		}

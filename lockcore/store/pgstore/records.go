@@ -140,7 +140,7 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 		r.lines.set(lineID, lineRow{o.Line, o.LineEnd})
 	}
 	for i, key := range keys {
-		r.keepLease(store.LockID{Project: charge.Project, Key: key}, o.Leases[i], command, o.Decision.Lease)
+		r.updateLease(store.LockID{Project: charge.Project, Key: key}, o.Leases[i], command, o.Decision.Lease)
 	}
 	for _, n := range o.Notices {
 		r.released = append(r.released, notification(store.LockID{Project: charge.Project, Key: n.Key})+" "+n.Waiter)
@@ -148,9 +148,9 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	return o, nil
 }
 
-// keepLease saves the new record of a lock that a command has read, and notes whether a request waits for it. The
+// updateLease saves the new record of a lock that a command has read, and notes whether a request waits for it. The
 // release of an awaited lease is announced even if the lock has no line, because older gateways don't keep lines.
-func (r *records) keepLease(lock store.LockID, after lockcore.Lease, command lockcore.Command, result lockcore.Result) {
+func (r *records) updateLease(lock store.LockID, after lockcore.Lease, command lockcore.Command, result lockcore.Result) {
 	before := r.leases.get(lock)
 	stillAwaited := before.awaited && before.FencingToken == after.FencingToken
 	refusedBy := result.Verdict == lockcore.LockHeld && result.Held() && result.FencingToken == after.FencingToken

@@ -98,17 +98,17 @@ func (r *registryTable) insert(ctx context.Context, conn *pgx.Conn, added []chan
 		rows.queue(&b, insertChanges)
 	}
 
-	// reached says that all statements before COMMIT have succeeded.
-	reached := false
+	// reachedCommit says that all statements before COMMIT have succeeded.
+	reachedCommit := false
 	b.Queue("COMMIT").Fn = func(results pgx.BatchResults) error {
-		reached = true
+		reachedCommit = true
 		_, err := results.Exec()
 		return err
 	}
 	r.checkStandby(&b) // again, for the reason that pgStore.recheckStandby gives
 
 	err = postgres.Send(ctx, conn, &b)
-	rolledBack := !reached && postgres.RolledBack(err)
+	rolledBack := !reachedCommit && postgres.RolledBack(err)
 	return !rolledBack, err
 }
 

@@ -47,7 +47,7 @@ func pretendSlowStart(t *testing.T, db *DB) {
 	err := db.With(t.Context(), func(conn *pgx.Conn) error {
 		s := sessionOf(conn.PgConn())
 		s.roundTrip = time.Hour
-		s.measured = time.Now().Add(-2 * measurePause)
+		s.measured = time.Now().Add(-2 * maxMeasurementAge)
 		return nil
 	})
 	if err != nil {
