@@ -12,21 +12,22 @@ import (
 // transactionID identifies a transaction on the server. It's 0 if the transaction isn't known.
 type transactionID = uint32
 
-// blockers tells apart the two reasons why a project's row can't be locked.
+// blockers distinguishes the two reasons why a project's row can't be locked: contention between gateways, and a
+// long-running session.
 //
-// Gateways take turns with a row, and each keeps it for about a round trip. A gateway gets its turn if it waits for as
-// long as the most distant one needs. Any other session, like a person's open transaction, may keep a row for hours, and
-// waiting for it would only delay other projects. So a transaction that has kept a row for longer than a turn is taken
-// for such a session, in all projects whose rows it has.
+// Gateways take turns locking a row, and each holds it for about one round trip, so a gateway gets the lock if it waits
+// long enough for the most distant one. Any other session, such as a transaction that someone left open, may hold a row
+// for hours, and waiting for it would only delay other projects. A transaction that holds a row for longer than
+// longestTurn is therefore treated as a long-running session for every project it blocks.
 type blockers struct {
 	longestTurn time.Duration
-	firstSeen   lru.Cache[transactionID, time.Time] // time at which each transaction was first seen with a row
+	firstSeen   lru.Cache[transactionID, time.Time] // when each transaction was first seen holding a row
 	projects    lru.Cache[uuid.UUID, blocker]       // what last blocked each project
 }
 
-// blocker is what blocks a project.
+// blocker describes what is blocking a project.
 type blocker struct {
-	isSession bool // it isn't a gateway that takes its turn
+	isSession bool // a long-running session, as opposed to another gateway
 }
 
 func newBlockers(longestTurn time.Duration) *blockers {
@@ -48,7 +49,7 @@ func (b *blockers) note(project uuid.UUID, id transactionID, now time.Time) {
 	b.projects.Add(project, blocker{isSession: now.Sub(firstSeen) >= b.longestTurn})
 }
 
-// noteSession records that a project is blocked in a way that gateways don't cause.
+// noteSession records that a project is blocked by something other than normal contention between gateways.
 func (b *blockers) noteSession(project uuid.UUID) { b.projects.Add(project, blocker{isSession: true}) }
 
 // of returns what last blocked a project.
@@ -57,7 +58,7 @@ func (b *blockers) of(project uuid.UUID) blocker {
 	return found
 }
 
-// noteBlockers records what has blocked the calls of a batch that has skipped locked rows.
+// noteBlockers records what blocked each call in a batch that ran with SKIP LOCKED.
 func (s *pgStore) noteBlockers(b *batch) {
 	now := time.Now()
 	for _, call := range b.calls {
@@ -67,7 +68,7 @@ func (s *pgStore) noteBlockers(b *batch) {
 
 		if id, ok := b.skipped[call.Charge.Project]; ok {
 			s.blockers.note(call.Charge.Project, id, now)
-		} else { // the project's own row was free, but gateways always lock that first
+		} else { // the project's row was free, so the blocker isn't a gateway: gateways lock that row first
 			s.blockers.noteSession(call.Charge.Project)
 		}
 	}

@@ -17,8 +17,9 @@ var (
 
 const selectEncoding = "SELECT current_setting('server_encoding')"
 
-// encodingWarnings warns about a database that isn't in UTF8. The gateway's texts reach it unconverted, so they look right
-// until a dump converts them. The command in move copies them unconverted too.
+// encodingWarnings returns a warning if the database encoding isn't UTF8. The gateway stores strings without
+// conversion, so they look fine until a dump converts them. texts describes the affected data, and move is a command
+// that copies it without conversion.
 func encodingWarnings(encoding, texts, move string) []string {
 	if encoding == "UTF8" {
 		return nil
@@ -37,7 +38,7 @@ func (h *historyTables) UsageRisks(ctx context.Context) ([]string, error) {
 	return encodingWarnings(encoding, "the ids of users and keys", "gateway store copy"), nil
 }
 
-// noteEncoding adds a statement that finds out what Warnings returns.
+// noteEncoding queues a statement that records the database encoding for Warnings.
 func (r *registryTable) noteEncoding(b *pgx.Batch) {
 	b.Queue(selectEncoding).QueryRow(func(row pgx.Row) error {
 		var encoding string

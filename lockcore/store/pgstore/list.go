@@ -11,14 +11,14 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// selectPage reads up to $4 leases of the project $1 whose keys start with $2 and come after $3. Keys are printable
-// ASCII, so chr(127) sorts after each of their characters.
+// selectPage reads up to $4 leases of project $1 whose keys start with $2 and sort after $3. Keys are printable ASCII,
+// so chr(127) works as an upper bound.
 const selectPage = `SELECT ` + leaseColumns + ` FROM gateway_locks.leases
 	WHERE project = $1 AND key >= $2 AND key < $2 || chr(127) AND key > $3 ORDER BY key LIMIT $4`
 
-// list returns a page of the locks that a project holds. It reads no more rows than the page may have, so it costs the
-// same however many leases have ended. It runs after the transaction that counted the request, so a long page doesn't
-// keep the project locked.
+// list returns a page of the locks that a project holds. It reads at most one page of rows, so its cost doesn't depend
+// on the number of expired leases. It runs after the transaction that counted the request, so a large page doesn't keep
+// the project locked.
 func (s *pgStore) list(ctx context.Context, project uuid.UUID, command lockcore.Command, now time.Time) (*store.Page, error) {
 	page := &store.Page{}
 	read := 0
@@ -50,8 +50,7 @@ func (s *pgStore) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 	return held, s.send(ctx, &b)
 }
 
-// collectProjects collects the rows of a query that selects a project and a number. It leaves out the projects of
-// probes.
+// collectProjects stores a query's (project, number) rows in a map, skipping probe projects.
 func collectProjects(query *pgx.QueuedQuery, into map[uuid.UUID]int64) {
 	var id uuid.UUID
 	var number int64

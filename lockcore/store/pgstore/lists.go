@@ -33,7 +33,7 @@ func (l listTable) Rows(ctx context.Context, list, group string) (rows []lists.R
 	return rows, err
 }
 
-// Get implements lists.Storage. One query returns a row for each key, in the order of the keys.
+// Get implements lists.Storage. It uses a single query that returns one row per key, in order.
 func (l listTable) Get(ctx context.Context, list string, keys []lists.Key) (values [][]byte, err error) {
 	var groups, names []string
 	for _, key := range keys {

@@ -11,14 +11,14 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// withClock starts a statement that reads the clock once, and defines now and cutoff. $1 is null, except in tests,
-// where it replaces the clock. $2 is an interval, and cutoff is that long before now: a row that has expired by then no
-// longer matters.
+// withClock is a statement prefix that reads the clock once and defines now and cutoff. $1 overrides the clock in tests
+// and is otherwise null. cutoff is now minus the interval $2; rows that expired by the cutoff no longer matter.
 const withClock = `WITH clock AS MATERIALIZED (
 	SELECT now, now - $2::interval AS cutoff FROM coalesce($1::timestamptz, clock_timestamp()) now) `
 
-// leasesHeld is an expression for the number of leases of the project p that expire after the cutoff. It corrects the
-// stored count by the leases that have ended since. If the clock was set back, leases that had ended count again.
+// leasesHeld is an SQL expression for the number of project p's leases that expire after the cutoff. It takes the
+// stored count and subtracts the leases that have ended since it was stored. If the clock was set back, it adds back
+// the leases that are live again.
 const leasesHeld = `greatest(0, p.leases + CASE WHEN cutoff < p.counted_after THEN 1 ELSE -1 END * (
 	SELECT count(*) FROM (
 		SELECT FROM gateway_locks.leases
@@ -32,7 +32,7 @@ const selectProjects = withClock + `SELECT now, clock_timestamp() - transaction_
 		locks_window, locks_count, locks_reserve, requests_window, requests_count, requests_callers
 	FROM clock, gateway_locks.projects p WHERE id = ANY($3)`
 
-// load adds the statements that read the clock, the projects, and the leases, lines and callers of a scope.
+// load queues the statements that read the clock, the projects, and the scope's leases, wait queues and counters.
 func (r *records) load(b *pgx.Batch, projects array, wanted scope, fixedNow *time.Time) {
 	r.loadProjects(b, projects, fixedNow)
 	r.loadLeases(b, wanted.locks)
@@ -42,15 +42,15 @@ func (r *records) load(b *pgx.Batch, projects array, wanted scope, fixedNow *tim
 	r.loadWindows(b, wanted.windows)
 }
 
-// loadProjects adds the statement that reads the clock and the projects. It keeps only the projects that the
-// transaction has locked.
+// loadProjects queues the statement that reads the clock and the projects. Projects that the transaction hasn't locked
+// are ignored.
 func (r *records) loadProjects(b *pgx.Batch, ids array, fixedNow *time.Time) {
 	var id uuid.UUID
 	var p project
 	locks := &p.windows[ratelimit.Locks]
 	requests := &p.windows[ratelimit.Requests]
 
-	// The targets are in the order of the columns of selectProjects.
+	// The order must match the columns of selectProjects.
 	targets := []any{
 		intoUTC{&r.now}, &r.waited, intoUUID(&id), &p.lastFencingToken, &p.leases,
 		intoUTC{&locks.Start}, &locks.Count, &locks.Reserve, intoUTC{&requests.Start}, &requests.Count, &requests.Callers,
@@ -65,7 +65,7 @@ func (r *records) loadProjects(b *pgx.Batch, ids array, fixedNow *time.Time) {
 
 const leaseColumns = `project, key, owner, fencing_token, expires_at, acquired_at, holder, awaited`
 
-// eachLease calls do for each row of a query for the leaseColumns.
+// eachLease calls do for each row of a query that selects leaseColumns.
 func eachLease(query *pgx.QueuedQuery, do func(store.LockID, lease)) {
 	var lock store.LockID
 	var l lease

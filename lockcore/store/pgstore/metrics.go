@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// Batches returns the counters of all lanes.
+// Batches returns batch statistics summed over all lanes.
 func (s *pgStore) Batches() (all store.BatchStats) {
 	for _, lane := range []*store.Batcher{s.fast, s.slow, s.turns} {
 		stats := lane.Stats()
@@ -18,7 +18,7 @@ func (s *pgStore) Batches() (all store.BatchStats) {
 	return all
 }
 
-// Metrics returns the metrics that only this store has.
+// Metrics returns the PostgreSQL-specific metrics.
 func (s *pgStore) Metrics() prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		decisions := s.decisions.Stat()

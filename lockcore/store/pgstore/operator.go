@@ -14,8 +14,8 @@ import (
 
 const operatorTimeout = time.Minute
 
-// transactAsOperator runs the transaction of an operator's command. It waits long for blocked projects, and fails unless it can
-// lock all of them.
+// transactAsOperator runs a transaction for an operator command. It uses a long lock timeout and fails unless it can
+// lock every project in the scope.
 func (s *pgStore) transactAsOperator(ctx context.Context, wanted scope, change func(*records) error) error {
 	ctx, cancel := context.WithTimeout(ctx, operatorTimeout)
 	defer cancel()
@@ -28,8 +28,8 @@ func (s *pgStore) transactAsOperator(ctx context.Context, wanted scope, change f
 	}})
 }
 
-// deleteAll deletes all leases of the project $1, and announces those that a request waits for. $2 is the start of each
-// notification, up to the lock key.
+// deleteAll deletes all leases of project $1 and sends a notification for each one that has waiters. $2 is the payload
+// prefix, to which the lock key is appended.
 const deleteAll = `WITH freed AS (DELETE FROM gateway_locks.leases WHERE project = $1 RETURNING key, awaited)
 	SELECT count(pg_notify('` + releasesChannel + `', $2 || key)) FROM freed WHERE awaited`
 
@@ -55,7 +55,8 @@ const (
 	exportFences = `SELECT id, last_fencing_token FROM gateway_locks.projects WHERE last_fencing_token > 0`
 )
 
-// Export implements store.Copier. It reads the counters last, so they cover all leases even if a gateway is running.
+// Export implements store.Copier. It reads the fencing counters last, so that they cover every exported lease even if a
+// gateway is running.
 func (s *pgStore) Export(ctx context.Context) (store.Snapshot, error) {
 	snapshot := store.NewSnapshot()
 	var b pgx.Batch

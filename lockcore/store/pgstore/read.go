@@ -31,10 +31,10 @@ func (s source) openHistory(r audit.Retention) (audit.History, error) {
 	return history.New(newHistoryTables(db, true), r), nil
 }
 
-// read runs statements that only read, for a copy to another store. Operators often move because their database is full
-// or read-only, so it needs no permission to write, and doesn't migrate the tables.
+// read runs read-only statements when copying to another store. It needs no write permission and doesn't migrate the
+// tables, because operators often switch stores when their database is full or read-only.
 func (s *pgStore) read(ctx context.Context, batch *pgx.Batch) error {
-	// Try a primary that can write, then one that is read-only, and then any host.
+	// Try a writable primary, then a read-only primary, then any host.
 	err := s.chores.Transact(ctx, batch)
 	if errors.Is(err, postgres.ErrReadOnly) {
 		err = s.readFrom(ctx, source{url: s.config.URL}, batch)
@@ -45,7 +45,7 @@ func (s *pgStore) read(ctx context.Context, batch *pgx.Batch) error {
 	return err
 }
 
-// readFrom runs a batch on a new connection to a read-only source. It remembers a source that works, for OpenHistory.
+// readFrom runs a batch on a new connection to a read-only source. On success, it saves the source for OpenHistory.
 func (s *pgStore) readFrom(ctx context.Context, from source, batch *pgx.Batch) error {
 	db, err := from.open(s.timeout)
 	if err != nil {
@@ -60,7 +60,7 @@ func (s *pgStore) readFrom(ctx context.Context, from source, batch *pgx.Batch) e
 	return nil
 }
 
-// Inspect returns the server's time without writing, and whether the server is a standby.
+// Inspect returns the server's time and whether it is a standby. It writes nothing.
 func (s *pgStore) Inspect(ctx context.Context) (now time.Time, standby bool, err error) {
 	var b pgx.Batch
 	b.Queue(`SELECT coalesce($1::timestamptz, clock_timestamp()), pg_is_in_recovery(), coalesce(max(version), 0)

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// scope names the records that a transaction reads.
+// scope identifies the records that a transaction reads.
 type scope struct {
 	projects map[uuid.UUID]bool
 	locks    columns // project, key
@@ -21,7 +21,7 @@ type scope struct {
 	days     columns // project, caller
 	windows  columns // project, seconds, id
 
-	hasWindow map[windowID]bool // the rows in windows
+	hasWindow map[windowID]bool // rows already added to windows
 }
 
 func (s *scope) addProject(id uuid.UUID) {
@@ -31,7 +31,7 @@ func (s *scope) addProject(id uuid.UUID) {
 	s.projects[id] = true
 }
 
-// add adds what a request needs.
+// add adds the records that a request needs.
 func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 	s.addProject(charge.Project)
 	if command.Op != lockcore.NoOp && command.Op != lockcore.List {
@@ -52,20 +52,20 @@ func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 	s.addLimits(&charge)
 }
 
-// records are the rows of a transaction in memory, where each request sees the changes of those before it.
+// records is a transaction's in-memory copy of its rows. Each request sees the changes made by earlier requests.
 type records struct {
 	now      time.Time
 	waited   time.Duration               // how long it took to get the locks
 	projects map[uuid.UUID]*project      // the projects that the transaction has locked
-	skipped  map[uuid.UUID]transactionID // the projects whose rows it has skipped, and what blocks each
+	skipped  map[uuid.UUID]transactionID // the skipped projects, each with the transaction blocking it
 	leases   table[store.LockID, lease]
 	lines    table[store.LockID, lineRow]
 	callers  table[callerID, ratelimit.Window]
 	days     table[callerID, dayRow]
 	windows  table[windowID, windowRow]
-	isFull   bool      // the disk was full lately, so no new caller gets a row in days or windows
+	isFull   bool      // the disk was full recently, so new callers get no row in days or windows
 	released []string  // notifications to send
-	more     pgx.Batch // further statements to run before the commit
+	more     pgx.Batch // extra statements to run before the commit
 }
 
 type project struct {
@@ -76,7 +76,7 @@ type project struct {
 
 type lease struct {
 	lockcore.Lease
-	awaited bool // a request waits for this lock, so its release has to be announced
+	awaited bool // a request is waiting for this lock, so its release must be announced
 }
 
 type callerID struct{ project, caller uuid.UUID }
@@ -92,8 +92,8 @@ func newRecords() *records {
 	}
 }
 
-// decide applies the rules to one request, and updates the records in memory. With skipsLines, a request that doesn't
-// wait sees an empty line, so a release reserves nothing and leaves the stored line unchanged.
+// decide applies the rules to one request and updates the in-memory records. If skipsLines is set, requests other than
+// waiters see an empty wait queue, so a release neither reserves the lock nor modifies the stored queue.
 func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skipsLines bool) (waitline.Outcome, error) {
 	p := r.projects[charge.Project]
 	if p == nil {
@@ -124,7 +124,7 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 		before.Leases[i] = r.leases.get(store.LockID{Project: charge.Project, Key: key}).Lease
 	}
 
-	// Decide, and keep the changes for the next request and for the commit.
+	// Make the decision and record its changes for later requests and the commit.
 	o := waitline.Serve(before, charge, command, r.now)
 	p.lastFencingToken = o.LastFencingToken
 	p.windows[charge.Counter] = o.Quota.Project
@@ -148,8 +148,9 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	return o, nil
 }
 
-// updateLease saves the new record of a lock that a command has read, and notes whether a request waits for it. The
-// release of an awaited lease is announced even if the lock has no line, because older gateways don't keep lines.
+// updateLease stores the new state of a lock that a command read and records whether a request is waiting for it. The
+// release of an awaited lease is announced even if the lock has no wait queue, because older gateways don't maintain
+// queues.
 func (r *records) updateLease(lock store.LockID, after lockcore.Lease, command lockcore.Command, result lockcore.Result) {
 	before := r.leases.get(lock)
 	stillAwaited := before.awaited && before.FencingToken == after.FencingToken
@@ -162,7 +163,7 @@ func (r *records) updateLease(lock store.LockID, after lockcore.Lease, command l
 	}
 }
 
-// setLease saves a lease, and updates its project's number of leases.
+// setLease stores a lease and updates its project's lease count.
 func (r *records) setLease(lock store.LockID, l lease) {
 	if r.now.Before(r.leases.get(lock).FreeAt()) {
 		r.projects[lock.Project].leases--

@@ -13,13 +13,13 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
-// configureAppend makes a commit as durable as a lease's, and ends the session of a gateway that has frozen while it
-// holds the lock. The settings are local to the transaction, so they work behind a pooler.
+// configureAppend makes a registry commit as durable as a lease commit, and has the server end the session if the
+// gateway freezes while holding the lock. The settings are transaction-local, so they work behind a pooler.
 const configureAppend = `SELECT set_config('synchronous_commit', 'on', true), set_config('client_min_messages', 'warning', true),
 	set_config('idle_in_transaction_session_timeout', $1, true)`
 
-// lockRegistry lets one transaction append at a time. The primary key can't do that, because a restore creates it last.
-// Locking a row is also a write, so the commit waits for the disk and the standby even if it adds nothing.
+// lockRegistry serializes appends. The primary key isn't enough, because a restore creates it last. Locking a row also
+// counts as a write, so the commit waits for the disk and the standby even if nothing is appended.
 const lockRegistry = `SELECT FROM gateway_registry.migrations WHERE version = 1 FOR UPDATE`
 
 const selectLastChange = `SELECT number, stamp FROM gateway_registry.changes ORDER BY number DESC LIMIT 1`
@@ -30,7 +30,7 @@ const insertChanges = `INSERT INTO gateway_registry.changes (number, stamp, time
 const (
 	changesPerInsert = 10_000
 	appendIdle       = 2 * time.Second        // how long the server waits for a gateway's second round trip
-	idlePerChange    = 100 * time.Microsecond // added for the time that the gateway needs to encode the changes
+	idlePerChange    = 100 * time.Microsecond // extra time per change, to allow for encoding on the gateway
 )
 
 // Append implements changes.Storage. The first round trip takes the lock and checks the last change. The second one
@@ -64,8 +64,9 @@ func (r *registryTable) Append(ctx context.Context, last changes.Position, added
 	return fmt.Errorf("%w: %w", changes.ErrNotApplied, err)
 }
 
-// lockAt begins a transaction and takes the lock. It returns changes.ErrBehind unless the table ends with last. A
-// statement sees the data as it was when the statement started, so the one that waits for the lock reads nothing else.
+// lockAt begins a transaction and takes the lock. It returns changes.ErrBehind unless last is the latest change in the
+// table. Locking and reading are separate statements, because a statement's snapshot is taken before it waits for a
+// lock.
 func (r *registryTable) lockAt(ctx context.Context, conn *pgx.Conn, last changes.Position, idle time.Duration) error {
 	var b pgx.Batch
 	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
@@ -87,7 +88,7 @@ func (r *registryTable) lockAt(ctx context.Context, conn *pgx.Conn, last changes
 	return changes.CheckLast(last, found)
 }
 
-// insert adds the changes and commits. After an error, they may be stored unless the server has reported a rollback.
+// insert inserts the changes and commits. On error, they may still have been stored, unless the server reported a rollback.
 func (r *registryTable) insert(ctx context.Context, conn *pgx.Conn, added []changes.Change) (mayBeStored bool, err error) {
 	var b pgx.Batch
 	for chunk := range slices.Chunk(added, changesPerInsert) {
@@ -98,21 +99,21 @@ func (r *registryTable) insert(ctx context.Context, conn *pgx.Conn, added []chan
 		rows.queue(&b, insertChanges)
 	}
 
-	// reachedCommit says that all statements before COMMIT have succeeded.
+	// reachedCommit is set if every statement before COMMIT succeeded.
 	reachedCommit := false
 	b.Queue("COMMIT").Fn = func(results pgx.BatchResults) error {
 		reachedCommit = true
 		_, err := results.Exec()
 		return err
 	}
-	r.checkStandby(&b) // again, for the reason that pgStore.recheckStandby gives
+	r.checkStandby(&b) // check again; see pgStore.recheckStandby
 
 	err = postgres.Send(ctx, conn, &b)
 	rolledBack := !reachedCommit && postgres.RolledBack(err)
 	return !rolledBack, err
 }
 
-// checkStandby adds a statement that fails if a required standby is missing.
+// checkStandby queues a statement that fails if a required standby is missing.
 func (r *registryTable) checkStandby(b *pgx.Batch) {
 	if !r.requireStandby {
 		return

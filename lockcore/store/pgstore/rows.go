@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// table has rows as they were loaded, and as they are now. A row that doesn't exist is zero.
+// table holds the loaded and current versions of each row. The zero value represents a row that doesn't exist.
 type table[K, V comparable] map[K]versions[V]
 
 type versions[V any] struct{ loaded, current V }
@@ -33,12 +33,12 @@ func (t table[K, V]) hasChanges() bool {
 	return false
 }
 
-// array is a list of values that a statement gets as one argument, an SQL array.
+// array is a list of values passed to a statement as a single SQL array argument.
 type array struct{ pgtype.FlatArray[any] }
 
 func (a array) add(value any) array {
 	if id, ok := value.(uuid.UUID); ok {
-		value = pgtype.UUID{Bytes: id, Valid: true} // pgx would otherwise format the UUID as text, and parse that again
+		value = pgtype.UUID{Bytes: id, Valid: true} // otherwise pgx would convert the UUID to text and back
 	}
 	return array{append(a.FlatArray, value)}
 }
@@ -50,7 +50,7 @@ func keysOf[V any](projects map[uuid.UUID]V) (ids array) {
 	return ids
 }
 
-// columns are the arguments of unnest: any number of rows, as one array per column.
+// columns holds rows as one array per column, to be passed to unnest.
 type columns []array
 
 func (c *columns) add(row ...any) {
@@ -62,7 +62,7 @@ func (c *columns) add(row ...any) {
 	}
 }
 
-// queue adds a statement with these arguments to a batch. Without rows, the statement never runs.
+// queue adds a statement to b with c as its arguments. If c has no rows, nothing is queued.
 func (c columns) queue(b *pgx.Batch, sql string) *pgx.QueuedQuery {
 	if c == nil {
 		return &pgx.QueuedQuery{}
@@ -75,7 +75,7 @@ func (c columns) queue(b *pgx.Batch, sql string) *pgx.QueuedQuery {
 	return b.Queue(sql, arguments...)
 }
 
-// eachRow makes a query scan each row of its result into targets, and then call do.
+// eachRow arranges for each result row to be scanned into targets, and calls do after each one.
 func eachRow(query *pgx.QueuedQuery, targets []any, do func()) {
 	query.Query(func(rows pgx.Rows) error {
 		_, err := pgx.ForEachRow(rows, targets, func() error {
@@ -86,10 +86,10 @@ func eachRow(query *pgx.QueuedQuery, targets []any, do func()) {
 	})
 }
 
-// intoUUID is a target that scans the bytes of a UUID, instead of its text.
+// intoUUID returns a scan target that reads a UUID as bytes rather than text.
 func intoUUID(id *uuid.UUID) *[16]byte { return (*[16]byte)(id) }
 
-// intoUTC is a target that scans a time in UTC, so that equal times are identical.
+// intoUTC is a scan target that converts a time to UTC, so that times can be compared with ==.
 type intoUTC struct{ time *time.Time }
 
 // ScanTimestamptz implements pgtype.TimestamptzScanner.

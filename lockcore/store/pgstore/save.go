@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// save adds the statements that write all changes.
+// save queues the statements that write all changes.
 func (r *records) save(b *pgx.Batch) {
 	r.saveProjects(b)
 	r.saveLeases(b)
@@ -18,14 +18,14 @@ func (r *records) save(b *pgx.Batch) {
 
 	if r.released != nil {
 		b.Queue(notifyReleased, r.released)
-		b.Queue("SET LOCAL lock_timeout = 0") // commits that notify wait for each other, which must not time out
+		b.Queue("SET LOCAL lock_timeout = 0") // commits with NOTIFY are serialized, and that wait must not time out
 	}
 	b.QueuedQueries = append(b.QueuedQueries, r.more.QueuedQueries...)
 }
 
-// upsertProjects writes rows that already exist. It's an INSERT with ON CONFLICT, because that always finds its rows by
-// the primary key, unlike an UPDATE with a join. unnest is in the select list because it's cheaper there than after
-// FROM, where the server stores each column first.
+// upsertProjects updates existing rows. It uses INSERT with ON CONFLICT because that always looks rows up by primary
+// key, unlike an UPDATE with a join. unnest is cheaper in the select list than in FROM, where the server materializes
+// each column first.
 const upsertProjects = `INSERT INTO gateway_locks.projects (id, last_fencing_token, leases, counted_after,
 		locks_window, locks_count, locks_reserve, requests_window, requests_count, requests_callers)
 	SELECT unnest($1::uuid[]), unnest($2::bigint[]), unnest($3::bigint[]), unnest($4::timestamptz[]),
@@ -35,19 +35,19 @@ const upsertProjects = `INSERT INTO gateway_locks.projects (id, last_fencing_tok
 		locks_window = excluded.locks_window, locks_count = excluded.locks_count, locks_reserve = excluded.locks_reserve,
 		requests_window = excluded.requests_window, requests_count = excluded.requests_count, requests_callers = excluded.requests_callers`
 
-// saveProjects adds the statement that writes the row of every locked project, even if no request has changed it.
+// saveProjects queues the statement that writes every locked project's row, even if it is unchanged.
 //
-// A request that changes nothing may still have seen a lease that no standby has yet, and must not report a lease that
-// a failover could lose. PostgreSQL waits for the standby only when it commits a transaction that has written
-// something. Writing the rows ensures that wait, and after it the standby has all earlier commits too.
+// A request that changes nothing may still have read a lease that hasn't reached a standby, and it must not report a
+// lease that a failover could lose. PostgreSQL waits for the standby only when committing a transaction that wrote
+// something. Writing the rows forces that wait, after which the standby has all earlier commits too.
 func (r *records) saveProjects(b *pgx.Batch) {
 	var rows columns
 	for id, p := range r.projects {
 		locks := p.windows[ratelimit.Locks]
 		requests := p.windows[ratelimit.Requests]
 
-		// The values are in the order of the columns of upsertProjects. The fourth is counted_after: p.leases is the
-		// number of leases that expire after that time.
+		// The order must match the columns of upsertProjects. The fourth value is counted_after; p.leases is the number
+		// of leases that expire after that time.
 		rows.add(id, p.lastFencingToken, p.leases, r.now.Add(-lockcore.Grace),
 			locks.Start, locks.Count, locks.Reserve, requests.Start, requests.Count, requests.Callers)
 	}
@@ -63,7 +63,7 @@ const upsertLeases = `INSERT INTO gateway_locks.leases (` + leaseColumns + `)
 const deleteLeases = `DELETE FROM gateway_locks.leases WHERE ctid = ANY(ARRAY(
 	SELECT (SELECT ctid FROM gateway_locks.leases WHERE project = p AND key = k) FROM unnest($1::uuid[], $2::text[]) ended(p, k)))`
 
-// saveLeases adds the statements that write the changed leases, and delete the released ones.
+// saveLeases queues the statements that write changed leases and delete released ones.
 func (r *records) saveLeases(b *pgx.Batch) {
 	var held, ended columns
 	for lock, l := range r.leases.changed {

@@ -13,18 +13,19 @@ import (
 	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
-// connectSteps is about the most round trips that connecting takes, with TLS and a password.
+// connectSteps is roughly the maximum number of round trips needed to connect with TLS and a password.
 const connectSteps = 10
 
-// limitEachStep gives one attempt a time limit for each response, instead of for all of them together. That way a dead
-// address is skipped just as quickly, and a distant one gets the time that it needs. forLast applies if no other is left.
+// limitEachStep makes a connection attempt time out per response rather than as a whole. A dead address is skipped just
+// as quickly, while a distant one gets the time it needs. The last remaining address uses the forLast timeout instead
+// of usual.
 func limitEachStep(c *pgconn.Config, usual, forLast time.Duration) {
 	c.ConnectTimeout = connectSteps * forLast
 	addresses := watchLookups(c)
 
 	c.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
-		// After a timeout with TLS, pgx tries the same address again without TLS. Fail that at once, instead of waiting
-		// twice.
+		// After a TLS attempt times out, pgx retries the same address without TLS. Fail the retry immediately to avoid
+		// waiting twice.
 		if addresses.hasTimedOut(address) {
 			return nil, os.ErrDeadlineExceeded
 		}
@@ -44,9 +45,9 @@ func limitEachStep(c *pgconn.Config, usual, forLast time.Duration) {
 	}
 }
 
-// dialedConn is a connection whose reads have a timeout until it's established.
+// dialedConn applies a timeout to each read until the connection is established.
 type dialedConn struct {
-	net.Conn // nil if dialing has failed
+	net.Conn // nil if the dial failed
 	address  string
 	timeout  time.Duration // time limit for each read until the connection is established
 
@@ -59,7 +60,7 @@ func (c *dialedConn) Read(p []byte) (int, error) {
 	c.mu.Lock()
 	limited := !c.established
 	if limited {
-		_ = c.SetReadDeadline(time.Now().Add(c.timeout)) // fails only if Read does
+		_ = c.SetReadDeadline(time.Now().Add(c.timeout)) // if this fails, so will Read
 	}
 	c.mu.Unlock()
 
@@ -72,7 +73,7 @@ func (c *dialedConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// NetConn lets package socket reach the connection.
+// NetConn returns the underlying connection, for use by package socket.
 func (c *dialedConn) NetConn() net.Conn { return c.Conn }
 
 func (c *dialedConn) hasTimedOut() bool {
@@ -81,10 +82,9 @@ func (c *dialedConn) hasTimedOut() bool {
 	return c.timedOut
 }
 
-// establish removes the timeout that a connection's reads have while it connects. From now on, the context of each call
-// limits them.
+// establish clears the read timeout that applies during connection setup. From then on, reads are bounded by each call's context.
 func establish(conn *pgconn.PgConn) error {
-	c, _ := socket.Unwrap[*dialedConn](conn.Conn()) // limitEachStep has wrapped every connection
+	c, _ := socket.Unwrap[*dialedConn](conn.Conn()) // limitEachStep wraps every connection
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.established = true

@@ -11,13 +11,13 @@ import (
 // ErrNewerSchema means that a later release has migrated the schema.
 var ErrNewerSchema = errors.New("a newer gateway has changed the tables: upgrade this gateway")
 
-// Schema is a schema with the SQL files that create it. There are two kinds:
+// Schema describes a database schema and the SQL files that create it. There are two kinds of file:
 //
-//	migrations/001_NAME.sql         a migration: gateways that don't know it refuse to work, even running ones
-//	migrations/TOPIC/001_NAME.sql   an addition: gateways that don't know it ignore it
+//	migrations/001_NAME.sql         a migration: older gateways stop working, even if already running
+//	migrations/TOPIC/001_NAME.sql   an addition: older gateways ignore it
 //
-// Each topic has its own numbers, and depends only on the migrations. The tables "migrations" and "additions" have a
-// row for each file that was applied.
+// Each topic is numbered separately and depends only on the migrations. The "migrations" and "additions" tables hold
+// one row per applied file.
 type Schema struct {
 	name       string
 	migrations []step
@@ -27,14 +27,14 @@ type Schema struct {
 // step is a migration or an addition.
 type step struct {
 	topic   string // empty for a migration
-	version int    // number within its topic, from 1
+	version int    // 1-based position within the topic
 	sql     string
 }
 
 var topicName = regexp.MustCompile(`^[a-z_]+$`)
 
-// NewSchema returns the schema that embedded files create. It panics if a number is missing or a topic isn't a
-// lower-case word. name is put into SQL without quoting.
+// NewSchema returns the schema defined by the embedded files. It panics if the numbering has a gap or a topic isn't a
+// lowercase word. name is interpolated into SQL without quoting.
 func NewSchema(name string, files fs.FS) Schema {
 	s := Schema{name: name, migrations: readSteps(files, "")}
 	entries, _ := fs.ReadDir(files, "migrations") // the entries are sorted; reading embedded files can't fail
@@ -50,8 +50,8 @@ func NewSchema(name string, files fs.FS) Schema {
 	return s
 }
 
-// readSteps reads the SQL files of a topic, or the migrations if topic is empty. It panics unless their numbers are
-// 001, 002 and so on.
+// readSteps reads a topic's SQL files, or the migrations if topic is empty. It panics unless the files are numbered
+// consecutively from 001.
 func readSteps(files fs.FS, topic string) (steps []step) {
 	names, _ := fs.Glob(files, path.Join("migrations", topic, "*.sql")) // the names are sorted
 	for i, name := range names {
@@ -66,8 +66,8 @@ func readSteps(files fs.FS, topic string) (steps []step) {
 	return steps
 }
 
-// Check returns an ErrNewerSchema if version, the number of the database's last migration, is higher than this program
-// knows.
+// Check returns an error wrapping ErrNewerSchema if version, the database's latest migration, is newer than this
+// program supports.
 func (s Schema) Check(version int) error {
 	if version > len(s.migrations) {
 		return fmt.Errorf("schema %s has version %d, but this gateway supports up to %d: %w", s.name, version, len(s.migrations), ErrNewerSchema)
