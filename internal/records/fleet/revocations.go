@@ -19,9 +19,9 @@ func revocationsDiffer(own string, others []Gateway) bool {
 	})
 }
 
-// noteDifference remembers when this gateway first saw that the revocations differ, until they agree again. Another
+// recordDifference remembers when this gateway first saw that the revocations differ, until they agree again. Another
 // change doesn't restart that time, or frequent changes would hide a gateway that gets none of them.
-func (f *Fleet) noteDifference(others []Gateway) {
+func (f *Fleet) recordDifference(others []Gateway) {
 	if revocationsDiffer(f.config.Describe().RevocationsDigest, others) {
 		f.differSince.CompareAndSwap(nil, new(time.Now().UTC().Truncate(time.Millisecond)))
 	} else {

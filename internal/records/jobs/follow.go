@@ -75,8 +75,8 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 	return failure
 }
 
-// missRead notes that the job's leases couldn't be read. Then the worker may not be able to report either.
-func (f *follower) missRead(now time.Time) {
+// recordFailedRead notes that the job's leases couldn't be read. Then the worker may not be able to report either.
+func (f *follower) recordFailedRead(now time.Time) {
 	f.freeSince = time.Time{}
 
 	// Before the expiry, the next tick may still see a release, so it tries again at once.

@@ -34,7 +34,7 @@ func (w *Watcher) read(ctx context.Context, project uuid.UUID, needsLock lockCho
 	w.mu.Lock()
 	w.view.keepOnly(project, found, asked)
 	w.mu.Unlock()
-	return w.show(ctx, found, asked, needsLock)
+	return w.updateView(ctx, found, asked, needsLock)
 }
 
 // checkDue rereads the rows of jobs that seem to have become overdue. Most likely they have succeeded at another gateway.
@@ -54,15 +54,15 @@ func (w *Watcher) checkDue(ctx context.Context) error {
 		for i, job := range jobs {
 			found[job] = parse(values[i])
 		}
-		_ = w.show(ctx, found, asked, status.dependsOnLock) // an unavailable store is reported elsewhere
+		_ = w.updateView(ctx, found, asked, status.dependsOnLock) // an unavailable store is reported elsewhere
 	}
 	return nil
 }
 
-// show updates the view with rows that were current at the time asked. It reads the lock and the mark of each job that
+// updateView updates the view with rows that were current at the time asked. It reads the lock and the mark of each job that
 // needsLock chooses, or whose follower is due. Its only error is [ErrLocksUnread]. In that case, jobs that were running
 // before are assumed to be still running.
-func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time, needsLock lockChoice) error {
+func (w *Watcher) updateView(ctx context.Context, found map[id]record, asked time.Time, needsLock lockChoice) error {
 	statuses := make(map[id]status, len(found))
 	var uncertain []id // jobs whose lock and mark have to be read
 
@@ -113,7 +113,7 @@ func (w *Watcher) follow(job id, row record, held leases, wasRead bool) {
 	if wasRead {
 		part.LastFailure = f.observe(held, time.Now())
 	} else {
-		f.missRead(time.Now())
+		f.recordFailedRead(time.Now())
 	}
 	w.view.followers[job] = f
 

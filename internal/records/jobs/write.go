@@ -38,7 +38,7 @@ func (w *Watcher) write(ctx context.Context) (err error) {
 		w.unsent.sent(job, parts[job])
 	}
 	w.mu.Unlock()
-	_ = w.show(ctx, written, began, status.dependsOnLock) // an unavailable store is reported elsewhere
+	_ = w.updateView(ctx, written, began, status.dependsOnLock) // an unavailable store is reported elsewhere
 	return err
 }
 

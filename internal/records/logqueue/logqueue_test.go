@@ -163,7 +163,7 @@ func TestWriteLater_GathersLinesForALimitedTime(t *testing.T) {
 		written := ""
 		for range 3 {
 			_, _ = q.WriteLater([]byte("first\n"))
-			wantAfter(t, longestDelay-time.Millisecond, out, written)
+			wantAfter(t, maxDelay-time.Millisecond, out, written)
 
 			_, _ = q.WriteLater([]byte("second\n")) // doesn't prolong the delay
 			written += "first\nsecond\n"
@@ -183,7 +183,7 @@ func TestWriteLater_UrgentLineTakesTheOthersAlong(t *testing.T) {
 		// Right after a write, an urgent line waits only for the short pause.
 		_, _ = q.WriteLater([]byte("3\n"))
 		_, _ = q.Write([]byte("4\n"))
-		wantAfter(t, gather, out, "1\n2\n3\n4\n")
+		wantAfter(t, batchPause, out, "1\n2\n3\n4\n")
 	})
 }
 
@@ -198,7 +198,7 @@ func TestWriteLater_BurstEndsTheDelay(t *testing.T) {
 			if err := q.Err(); err != nil {
 				t.Fatalf("a burst to a working log: %v, want no error", err)
 			}
-			time.Sleep(longestDelay / (2 * maxGroups))
+			time.Sleep(maxDelay / (2 * maxGroups))
 		}
 	})
 }
