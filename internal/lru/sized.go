@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 )
 
-// Sized is a cache with a limit in bytes. It's safe for concurrent use.
+// Sized is a cache bounded by its total size in bytes. It's safe for concurrent use.
 type Sized[K comparable, V any] interface {
 	Add(key K, value V)
 	Get(key K) (value V, ok bool)

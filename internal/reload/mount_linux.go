@@ -7,17 +7,17 @@ import (
 	"syscall"
 )
 
-// IsStaleMount reports whether a file is mounted on its own, and has been replaced or deleted where it came from. The
-// mount then keeps the old content for good, so no poll can see a change.
+// IsStaleMount reports whether path is a single-file mount whose source has been replaced or deleted. Such a mount
+// keeps the old content forever, so polling can't detect changes.
 func IsStaleMount(path string) bool {
 	var stat syscall.Stat_t
 	hasNoLinks := syscall.Stat(path, &stat) == nil && stat.Nlink == 0
 
-	// Having no links isn't enough: some file systems never count them, and a path below /proc can lead to a deleted file.
+	// A zero link count isn't enough: some file systems always report zero, and a path under /proc can refer to a deleted file.
 	return hasNoLinks && isMountPoint(path)
 }
 
-// mountEscapes writes a path as /proc/self/mountinfo does.
+// mountEscapes escapes a path the way /proc/self/mountinfo does.
 var mountEscapes = strings.NewReplacer(" ", `\040`, "\t", `\011`, "\n", `\012`, `\`, `\134`)
 
 func isMountPoint(path string) bool {
@@ -29,7 +29,7 @@ func isMountPoint(path string) bool {
 		return false
 	}
 
-	const mountPoint = 4 // index of that field; see proc_pid_mountinfo(5)
+	const mountPoint = 4 // field index; see proc_pid_mountinfo(5)
 	escaped := mountEscapes.Replace(path)
 	mounts, _ := os.ReadFile("/proc/self/mountinfo") // without /proc, there is no way to tell
 	for line := range strings.Lines(string(mounts)) {

@@ -2,5 +2,5 @@
 
 package reload
 
-// IsStaleMount reports false, because only Linux mounts single files.
+// IsStaleMount always returns false, because only Linux supports single-file mounts.
 func IsStaleMount(string) bool { return false }

@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-const maxSize = 64 << 20 // size limit of one file, in bytes
+const maxSize = 64 << 20 // maximum file size, in bytes
 
 // Read returns the content of a file of at most 64 MiB. It rejects pipes and devices, which could
 // block forever or never end. Its errors are of type [*fs.PathError].
@@ -23,7 +23,7 @@ func Read(path string) ([]byte, error) {
 	return content.Bytes(), nil
 }
 
-// version is the contents of all files at one moment, or the error of reading them.
+// version is a snapshot of all the files' contents, or the error from reading them.
 type version struct {
 	id       string // hash of the contents, or the error's text
 	contents [][]byte
@@ -71,8 +71,8 @@ func copyFile(to io.Writer, path string) error {
 	return err
 }
 
-// NameUser adds the process's user id to an error about permissions, because in a container it's rarely the file's owner.
-// It returns other errors as they are.
+// NameUser adds the process's user id to a permission error, because in a container that user rarely owns the file. It
+// returns other errors unchanged.
 func NameUser(err error) error {
 	user := os.Geteuid() // -1 on Windows
 	if user < 0 || !errors.Is(err, fs.ErrPermission) {

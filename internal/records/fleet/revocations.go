@@ -12,15 +12,16 @@ func (f *Fleet) RevocationsDiffer(ctx context.Context) (bool, error) {
 	return revocationsDiffer(f.config.Describe().RevocationsDigest, others), err
 }
 
-// revocationsDiffer leaves out silent gateways, and those of 0.15.0 or older, which report no digest.
+// revocationsDiffer reports whether any gateway's digest differs from own. It ignores silent gateways and those running
+// 0.15.0 or older, which report no digest.
 func revocationsDiffer(own string, others []Gateway) bool {
 	return slices.ContainsFunc(others, func(g Gateway) bool {
 		return !g.Silent && g.RevocationsDigest != "" && g.RevocationsDigest != own
 	})
 }
 
-// recordDifference remembers when this gateway first saw that the revocations differ, until they agree again. Another
-// change doesn't restart that time, or frequent changes would hide a gateway that gets none of them.
+// recordDifference records when this gateway first saw differing revocations, and clears the time once they match.
+// Further changes don't reset it, because frequent updates would then hide a gateway that receives none of them.
 func (f *Fleet) recordDifference(others []Gateway) {
 	if revocationsDiffer(f.config.Describe().RevocationsDigest, others) {
 		f.differSince.CompareAndSwap(nil, new(time.Now().UTC().Truncate(time.Millisecond)))

@@ -9,17 +9,17 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// Read returns the rows of all jobs, for [Add].
+// Read returns all job rows, for passing to [Add].
 func Read(ctx context.Context, from lists.Storage) ([]lists.Row, error) {
 	return from.Rows(ctx, listName, "")
 }
 
-// Add merges rows from another storage into to. It keeps the later runs of each job, so it's safe to repeat.
+// Add merges rows from another storage into the given one. It keeps each job's latest runs, so it's idempotent.
 func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
 	parts := map[lists.Key]record{}
 	for _, row := range rows {
 		if r := parse(row.Value); r.isWatched() {
-			r.Start = runStart{} // the run's result won't reach the copy, so it would look as if its worker had died
+			r.Start = runStart{} // the copy will never get this run's result and would assume that the worker died
 			parts[row.Key] = r
 		}
 	}

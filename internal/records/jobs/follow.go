@@ -3,34 +3,34 @@ package jobs
 import "time"
 
 const (
-	// checkAhead is how long before its expiry the lease of an open run is read.
+	// checkAhead is how long before expiry an unfinished run's lease is checked.
 	checkAhead = 3 * time.Second
 
-	// resultWait is how long a run's lock and mark have to stay free before it has failed. In that time, a worker can
-	// repeat its report after an outage, and another gateway can write a result that it has received.
+	// resultWait is how long a run's lock and mark must stay free before the run is considered failed. This gives a
+	// worker time to retry its report after an outage, and another gateway time to write a result it received.
 	resultWait = 10 * time.Second
 )
 
-// follower follows the latest run of a job, to notice if its worker dies.
+// follower tracks a job's latest run to detect whether its worker dies.
 //
-// A run without a result hasn't always died: its worker may have released the lock without reporting one. That leaves
-// no trace in the row, and afterwards a released lock looks like an expired one. So the follower reads the lease shortly
-// before each expiry. If it's gone by then, it was released, at whichever gateway and of whichever version. Each new
-// expiry goes into the row, for gateways that learn of the run later.
+// A missing result doesn't always mean a dead worker: the worker may have released the lock without reporting one. That
+// leaves no trace in the row, and after the fact a released lock looks like an expired one. The follower therefore
+// reads the lease shortly before each expiry. If it's already gone, it was released, regardless of which gateway or
+// version handled the release. Each new expiry is saved in the row for gateways that learn of the run later.
 //
-// If the next run begins before the follower has waited for a result, [record.withStart] records the failure.
+// If the next run starts before the follower finishes waiting for a result, [record.withStart] records the failure.
 //
-// The follower has its own copy of the start, because an older gateway drops that when it rewrites the row.
+// The follower keeps its own copy of the runStart because older gateways drop that field when they rewrite the row.
 type follower struct {
 	runStart
-	checkAt   time.Time // time of the next read of the lease, on this gateway's clock; zero for at once
-	freeSince time.Time // first read that found the expired lock free, on this gateway's clock; zero if none has
+	checkAt   time.Time // when to read the lease next, on the local clock; zero means immediately
+	freeSince time.Time // when the expired lock was first seen free, on the local clock; zero if not yet
 }
 
 // isDue reports whether the job's lock and mark have to be read.
 func (f follower) isDue(now time.Time) bool { return f.isOpen() && !now.Before(f.checkAt) }
 
-// withRow returns f with what the job's row says.
+// withRow returns f updated from the job's row.
 func (f follower) withRow(r record) follower {
 	r.Start = f.with(r.Start)
 	latest := r.reconciled().Start
@@ -42,7 +42,7 @@ func (f follower) withRow(r record) follower {
 	return f
 }
 
-// observe takes a job's leases that were read after the run began. It returns the run's failure, once it has failed.
+// observe updates f from leases that were read after the run started. It returns the failed run if it detects a failure, or nil.
 func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 	if !f.isOpen() {
 		return nil
@@ -75,11 +75,12 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 	return failure
 }
 
-// recordFailedRead notes that the job's leases couldn't be read. Then the worker may not be able to report either.
+// recordFailedRead records that the job's leases couldn't be read. It restarts the wait for a result, since the worker
+// may be unable to report too.
 func (f *follower) recordFailedRead(now time.Time) {
 	f.freeSince = time.Time{}
 
-	// Before the expiry, the next tick may still see a release, so it tries again at once.
+	// Back off only after the lease expires. Until then, retrying on the next tick may still catch a release.
 	if now.After(f.ExpiresAt) {
 		f.checkAt = now.Add(retryPause)
 	}

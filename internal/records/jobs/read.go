@@ -8,12 +8,12 @@ import (
 	"github.com/google/uuid"
 )
 
-// lockChoice reports whether to read the lock and the mark of a job.
+// lockChoice reports whether a job's lock and mark should be read.
 type lockChoice func(s status, now time.Time) bool
 
 func everyLock(status, time.Time) bool { return true }
 
-// read reads the rows of one project, or of all for uuid.Nil, and replaces them in the view.
+// read reloads one project's rows into the view, or all rows if project is uuid.Nil.
 func (w *Watcher) read(ctx context.Context, project uuid.UUID, needsLock lockChoice) error {
 	group := ""
 	if project != uuid.Nil {
@@ -37,8 +37,8 @@ func (w *Watcher) read(ctx context.Context, project uuid.UUID, needsLock lockCho
 	return w.updateView(ctx, found, asked, needsLock)
 }
 
-// checkDue rereads the rows of jobs that seem to have become overdue. Most likely they have succeeded at another gateway.
-// It also checks on the runs whose leases are about to expire.
+// checkDue rereads the rows of jobs that appear to have become overdue, since they most likely succeeded through
+// another gateway. It also checks runs whose leases are about to expire.
 func (w *Watcher) checkDue(ctx context.Context) error {
 	asked := time.Now()
 	w.mu.Lock()
@@ -59,9 +59,9 @@ func (w *Watcher) checkDue(ctx context.Context) error {
 	return nil
 }
 
-// updateView updates the view with rows that were current at the time asked. It reads the lock and the mark of each job that
-// needsLock chooses, or whose follower is due. Its only error is [ErrLocksUnread]. In that case, jobs that were running
-// before are assumed to be still running.
+// updateView applies rows to the view. asked is when the rows were requested. It reads a job's lock and mark if
+// needsLock returns true or the job's follower is due. The only possible error is [ErrLocksUnread], in which case jobs
+// that were running are assumed to still be running.
 func (w *Watcher) updateView(ctx context.Context, found map[id]record, asked time.Time, needsLock lockChoice) error {
 	statuses := make(map[id]status, len(found))
 	var uncertain []id // jobs whose lock and mark have to be read
@@ -93,7 +93,7 @@ func (w *Watcher) updateView(ctx context.Context, found map[id]record, asked tim
 		if held, wasRead := current[job]; wasRead {
 			s.running = held.running()
 			if part, ok := held.success(); ok && s.learnsFrom(part) {
-				w.unsent.add(job, part, true) // copy the success into the row: the mark will expire, and the gateway that wrote it may have died
+				w.unsent.add(job, part, true) // save the success: the mark will expire, and the gateway that wrote it may have died
 			}
 		}
 		s.record = w.withUnsent(job, s.record)
@@ -102,7 +102,7 @@ func (w *Watcher) updateView(ctx context.Context, found map[id]record, asked tim
 	return err
 }
 
-// follow passes a job's leases to its follower, and queues what the job's row lacks. The caller holds mu.
+// follow passes a job's leases to its follower and queues any resulting update to the row. The caller holds mu.
 func (w *Watcher) follow(job id, row record, held leases, wasRead bool) {
 	f, ok := w.view.followers[job]
 	if !ok {
@@ -123,7 +123,7 @@ func (w *Watcher) follow(job id, row record, held leases, wasRead bool) {
 	}
 }
 
-// withUnsent adds what couldn't be written yet to a stored row. The caller holds mu.
+// withUnsent merges any unwritten update into a stored row. The caller holds mu.
 func (w *Watcher) withUnsent(job id, r record) record {
 	if part, ok := w.unsent.parts[job]; ok && r.isWatched() {
 		return r.with(part)

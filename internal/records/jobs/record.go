@@ -7,24 +7,24 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// record is the stored form of a row. It's also used for a "part": news about a job that is yet to be merged into its row.
+// record is the stored form of a row. It also represents a "part": an update that has yet to be merged into a job's row.
 //
-// An older gateway drops PeriodSeconds and the reason of a failure when it rewrites the row. The period is then read
-// from the mark. If that has expired, the deadline counts from the end of the last success, which is never too early.
-// It also drops Start, which a [follower] puts back.
+// Older gateways drop PeriodSeconds and the failure reason when they rewrite a row. The period is then read from the
+// mark. If the mark has expired, the deadline is measured from the end of the last success, so it's never too early.
+// They also drop Start, which a [follower] restores.
 type record struct {
 	FirstAttempt   time.Time `json:"first_attempt"`
-	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in a part that doesn't ask to watch the job
-	OverdueSet     time.Time `json:"overdue_set"`     // last time that a worker set OverdueSeconds
+	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in an update that doesn't ask for the job to be watched
+	OverdueSet     time.Time `json:"overdue_set"`     // when a worker last set OverdueSeconds
 	LastSuccess    *Run      `json:"last_success,omitempty"`
 	LastFailure    *Run      `json:"last_failure,omitempty"`
 	PeriodSeconds  int64     `json:"period_seconds,omitempty"` // period of the last success; 0 if it isn't known
 	Start          runStart  `json:"start,omitzero"`
 
-	lastStart time.Time // start of the latest run that a part knows of; not stored
+	lastStart time.Time // start of the latest run in an update; not stored
 }
 
-// recordOf turns what a request has shown about a job into a part for its row.
+// recordOf converts what a request revealed about a job into an update for its row.
 func recordOf(news middleware.JobNews) record {
 	r := record{FirstAttempt: stored(news.At), lastStart: stored(news.StartedAt)}
 	if news.Begins {
@@ -50,10 +50,10 @@ func recordOf(news middleware.JobNews) record {
 	return r
 }
 
-// stored returns a time in the form in which rows keep it.
+// stored normalizes t to the zone and precision used in rows.
 func stored(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
 
-// parse returns the zero record for a row that is missing or damaged. The job's next run writes it again.
+// parse decodes a row. It returns the zero record if the row is missing or corrupt, and the job's next run rewrites it.
 func parse(value []byte) (r record) {
 	if json.Unmarshal(value, &r) != nil {
 		return record{}
@@ -68,8 +68,8 @@ func (r record) encode() []byte {
 
 func (r record) isWatched() bool { return r.OverdueSeconds > 0 }
 
-// with returns r merged with another part. A repetition changes nothing. Neither does the order of merges, except that
-// a dead worker's run isn't recorded as failed once a later run has a result.
+// with returns r merged with other. Merging is idempotent and order-independent, except that a dead worker's run isn't
+// recorded as failed once a later run has a result.
 func (r record) with(other record) record {
 	if r.FirstAttempt.IsZero() || other.FirstAttempt.Before(r.FirstAttempt) {
 		r.FirstAttempt = other.FirstAttempt
@@ -83,7 +83,7 @@ func (r record) with(other record) record {
 	}
 	r.LastFailure = laterFailure(r.LastFailure, other.LastFailure)
 
-	// A period that was derived from a mark can be too long. So for the same run, the shorter period is the right one.
+	// A period derived from a mark can be too long, so prefer the shorter period for the same run.
 	isSameSuccess := !endsLater(r.LastSuccess, other.LastSuccess)
 	hasBetterPeriod := other.PeriodSeconds > 0 && (r.PeriodSeconds == 0 || other.PeriodSeconds < r.PeriodSeconds)
 	switch {
@@ -96,19 +96,19 @@ func (r record) with(other record) record {
 	return r.withStart(other.Start).reconciled()
 }
 
-// learnsFrom reports whether a part has a later success, or knows more about the last one.
+// learnsFrom reports whether part has a later success than r or a more accurate period for the same one.
 func (r record) learnsFrom(part record) bool {
 	merged := r.with(part)
 	return merged.LastSuccess != r.LastSuccess || merged.PeriodSeconds != r.PeriodSeconds
 }
 
-// endsLater reports whether a ends after b. A run that is nil ends before all others.
+// endsLater reports whether a ends after b. A nil run is treated as the earliest.
 func endsLater(a, b *Run) bool { return a != nil && (b == nil || a.EndedAt.After(b.EndedAt)) }
 
 // deadline returns the time at which the job becomes overdue, unless it's running then.
 func (r record) deadline() time.Time {
-	// The default overdue time is three times the period, and the period is half of --every. The default counts from
-	// the start of the last success, and any other overdue time from its end. Clients round both numbers up to whole
+	// The default overdue time is three times the period, which is half of --every. The default is measured from the
+	// start of the last success, and a custom overdue time from its end. Clients round both numbers up to whole
 	// seconds, so the division rounds up too.
 	isDefault := (r.OverdueSeconds+2)/3 == r.PeriodSeconds
 	switch {
@@ -125,14 +125,14 @@ func (r record) latestDeadline() time.Time { return stored(r.deadline().Add(r.ov
 
 func (r record) overdue() time.Duration { return time.Duration(r.OverdueSeconds) * time.Second }
 
-// status is what is known about a job at one time.
+// status is a snapshot of what is known about a job.
 type status struct {
 	record
 	running   *Attempt // nil if the lock is free, or wasn't read
 	suspended bool
 }
 
-// row returns how the job is shown at a time. A run that began before the deadline extends the deadline.
+// row returns the job's Row as of now. A run that started before the deadline extends it.
 func (s status) row(job id, now time.Time) Row {
 	row := Row{
 		Project: job.project, Name: job.name, Running: s.running, Suspended: s.suspended,
@@ -150,8 +150,8 @@ func (s status) row(job id, now time.Time) Row {
 func (s status) dependsOnLock(now time.Time) bool {
 	mayBeFalseAlarm := s.row(id{}, now).State != OK && now.Before(s.latestDeadline())
 
-	// If the row lacks the period, the mark may have it. The period only changes the deadline if it's a third of the
-	// overdue time (see deadline), and such a mark expires after that third.
+	// If the row lacks the period, the mark may have it. The period matters only if it's a third of the overdue time
+	// (see deadline), in which case the mark also expires after that long.
 	lacksPeriod := s.LastSuccess != nil && s.PeriodSeconds == 0
 	markMayHaveIt := lacksPeriod && now.Sub(s.LastSuccess.EndedAt) < s.overdue()/3
 	return mayBeFalseAlarm || markMayHaveIt

@@ -2,10 +2,10 @@ package jobs
 
 import "time"
 
-// reasonNoResult is the reason of a failure that a gateway has recorded, because the worker has most likely died.
+// reasonNoResult is the failure reason that a gateway records when the worker has most likely died.
 const reasonNoResult = "no result was reported"
 
-// runStart is the latest run that is known to have begun. Its times are on the store's clock.
+// runStart describes the latest run known to have started. Its times are on the store's clock.
 type runStart struct {
 	StartedAt time.Time `json:"started_at"`
 	Worker    string    `json:"worker,omitempty"`    // empty once the run has ended
@@ -13,12 +13,12 @@ type runStart struct {
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // last known expiry of its lease; zero once the run has ended
 }
 
-// isOpen reports whether the run isn't known to have ended.
+// isOpen reports whether the run may still be in progress.
 func (s runStart) isOpen() bool { return !s.ExpiresAt.IsZero() }
 
 func (s runStart) ended() runStart { return runStart{StartedAt: s.StartedAt} }
 
-// with returns the later of two runs. For the same run, it returns the one that knows more.
+// with returns the later of two runs. If both describe the same run, it returns the more up-to-date one.
 func (s runStart) with(other runStart) runStart {
 	isSameOpenRun := s.isOpen() && other.StartedAt.Equal(s.StartedAt)
 	knowsMore := !other.isOpen() || other.ExpiresAt.After(s.ExpiresAt)
@@ -28,23 +28,23 @@ func (s runStart) with(other runStart) runStart {
 	return s
 }
 
-// wasTakenOverBy reports whether the run's lease expired without a release, and another worker then began the next run.
-// The same lock token isn't another worker: a client takes its lease again if that has expired before its report.
+// wasTakenOverBy reports whether the run's lease expired without being released and another worker started the next
+// run. A matching lock token means the same worker, since a client reacquires an expired lease to report its result.
 func (s runStart) wasTakenOverBy(next runStart) bool {
 	hasExpired := s.isOpen() && !next.StartedAt.Before(s.ExpiresAt)
 	isSameWorker := s.Owner != "" && s.Owner == next.Owner
 	return hasExpired && !isSameWorker
 }
 
-// asFailure returns the run as one that has failed when its lease expired.
+// asFailure converts s to a Run that failed when its lease expired.
 func (s runStart) asFailure() *Run {
 	return &Run{Worker: s.Worker, StartedAt: s.StartedAt, EndedAt: s.ExpiresAt, Reason: reasonNoResult}
 }
 
-// isPresumed reports whether a failure was recorded for lack of a result. It's false for nil.
+// isPresumed reports whether the failure was inferred from a missing result. It returns false if r is nil.
 func (r *Run) isPresumed() bool { return r != nil && r.Reason == reasonNoResult }
 
-// laterFailure returns the failure that a row keeps. What a worker has reported replaces what was presumed about its run.
+// laterFailure returns the later of two failures, except that a worker's report overrides a presumed failure of its run.
 func laterFailure(a, b *Run) *Run {
 	corrects := func(reported, presumed *Run) bool {
 		return presumed.isPresumed() && reported != nil && !reported.isPresumed() && !reported.StartedAt.Before(presumed.StartedAt)
@@ -56,8 +56,9 @@ func laterFailure(a, b *Run) *Run {
 	return a
 }
 
-// withStart returns r with the later of two starts. If the earlier run has no result among those of r, and the later
-// one has taken its lock over, it has failed. A [follower] can't record that, because it waits for the lock to stay free.
+// withStart returns r with the later of r.Start and other. If the later run took over the lock and r has no result for
+// the earlier one, the earlier run is recorded as failed. A [follower] would miss this case because it waits for the
+// lock to stay free.
 func (r record) withStart(other runStart) record {
 	earlier := r.Start
 	if other.StartedAt.Before(earlier.StartedAt) {
@@ -74,13 +75,13 @@ func (r record) withStart(other runStart) record {
 	return r
 }
 
-// reconciled returns r without what its results contradict: an open run that has ended, or a presumed failure of a run
-// that has succeeded. After an outage, a worker can report a success although its lease has expired.
+// reconciled returns r made consistent with its results. It closes an open run that has ended, and drops a presumed
+// failure if that run succeeded. After an outage, a worker can report success even though its lease expired.
 func (r record) reconciled() record {
 	success := r.LastSuccess
 	failure := r.LastFailure
 
-	// A failure counts by its start, because a worker that has lost the lock may end after its successor has begun.
+	// Compare a failure's start time, because a worker that lost the lock may finish after its successor has started.
 	hasFailed := failure != nil && !failure.StartedAt.Before(r.Start.StartedAt)
 	hasSucceeded := success != nil && !success.EndedAt.Before(r.Start.StartedAt)
 	if hasFailed || hasSucceeded {

@@ -6,20 +6,20 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// unsentPerProject limits the unsent parts of a project. It exceeds PerProject, because unwatched jobs have parts too.
+// unsentPerProject limits the pending updates per project. It exceeds PerProject because unwatched jobs get updates too.
 const unsentPerProject = 2 * PerProject
 
-// unsentParts has the parts of rows that wait to be written.
+// unsentParts holds row updates that are waiting to be written.
 type unsentParts struct {
 	parts map[id]record
-	sizes map[uuid.UUID]int // number of parts of each project
+	sizes map[uuid.UUID]int // number of updates per project
 }
 
 func newUnsentParts() unsentParts {
 	return unsentParts{parts: map[id]record{}, sizes: map[uuid.UUID]int{}}
 }
 
-// add queues a part. It returns false if the queue is full. The part of a job that has a row is always accepted.
+// add queues an update. It returns false if the queue is full, but always accepts updates for jobs that have a row.
 func (u *unsentParts) add(job id, part record, hasRow bool) bool {
 	old, known := u.parts[job]
 	if !known {
@@ -33,14 +33,14 @@ func (u *unsentParts) add(job id, part record, hasRow bool) bool {
 	return true
 }
 
-// sent removes a part that was written, unless more has been added to it since.
+// sent removes an update that was written, unless it has changed since.
 func (u *unsentParts) sent(job id, part record) {
 	if u.parts[job] == part {
 		u.remove(job)
 	}
 }
 
-// remove returns the part that it has removed, or the zero record.
+// remove deletes and returns a job's pending update, or returns the zero record if there is none.
 func (u *unsentParts) remove(job id) record {
 	part, known := u.parts[job]
 	if !known {

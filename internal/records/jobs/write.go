@@ -9,11 +9,11 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// write adds the unsent parts to their rows. After an error, some of them stay unsent.
+// write merges pending updates into their rows. On error, some of them remain pending.
 func (w *Watcher) write(ctx context.Context) (err error) {
 	w.mu.Lock()
 	parts := maps.Clone(w.unsent.parts)
-	var first, last []id // jobs that have a row or a reservation for one, and all others
+	var first, last []id // jobs with a row or a reservation go first
 	for job := range parts {
 		if w.view.counts(job) {
 			first = append(first, job)
@@ -42,11 +42,10 @@ func (w *Watcher) write(ctx context.Context) (err error) {
 	return err
 }
 
-// writeRows merges the parts into the rows of these jobs. It returns each job's new row, which is zero if it isn't watched.
+// writeRows merges updates into the given jobs' rows and returns the new rows. An unwatched job gets the zero record.
 func (w *Watcher) writeRows(ctx context.Context, jobs []id, parts map[id]record) (map[id]record, error) {
 	rows := map[id]record{}
-	// merge adds the parts of these jobs to their rows, and notes the results in rows. It creates a row only with
-	// mayAdd.
+	// merge applies the given jobs' updates and records the results in rows. It creates rows only if mayAdd is true.
 	merge := func(jobs []id, mayAdd bool) (refused []lists.Key, err error) {
 		return lists.Merge(ctx, w.Storage, listName, PerProject, keysOf(jobs), func(key lists.Key, old []byte) []byte {
 			job := idOf(key)

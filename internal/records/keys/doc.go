@@ -1,9 +1,9 @@
-// Package keys remembers the keys that gateways have seen, so that an operator can tell which ones exist, which are
-// unused, and whether a revoked or expired key is still being tried.
+// Package keys tracks the keys that gateways have seen, so that an operator can tell which ones exist, which are
+// unused, and whether clients are still sending a revoked or expired key.
 //
-// Each service-role or anon key with an id has one row in a list that all gateways share. A request only changes its
-// gateway's memory. In the background, the gateway writes a new or changed key within seconds, and later uses every
-// half hour. Without uses to write, it does no I/O.
+// Each service-role or anon key with an id has one row in a list shared by all gateways. Requests only update memory.
+// In the background, the gateway writes new or changed keys within seconds and subsequent uses every half hour. It does
+// no I/O when there is nothing to write.
 //
-// The rows are only information: a key's signature and the policy decide whether it's accepted.
+// The rows are purely informational. A key's signature and the policy decide whether it's accepted.
 package keys

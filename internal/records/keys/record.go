@@ -17,7 +17,7 @@ import (
 
 const listName = "keys"
 
-// A token can have 8 KiB of claims, so a row keeps only the start of an unusually long id or list of permissions.
+// A token can have 8 KiB of claims, so rows truncate unusually long ids and permission lists.
 const (
 	maxIDBytes         = 200
 	maxPermissionBytes = 500 // total size of the permissions
@@ -36,8 +36,8 @@ func idOf(key lists.Key) id {
 	return id{project, key.Name}
 }
 
-// nameOf returns a key id in a form that every store can keep. An id that is long or contains NUL is cut, and gets a
-// hash, so that different ids stay different.
+// nameOf returns a key id in a form that any store can hold. An id that is too long or contains NUL is truncated and
+// suffixed with a hash to keep it unique.
 func nameOf(keyID string) string {
 	if len(keyID) <= maxIDBytes && strings.IndexByte(keyID, 0) < 0 {
 		return keyID
@@ -79,14 +79,14 @@ func (d *details) equal(other *details) bool {
 	return sameClaims && d.OldSecret == other.OldSecret && d.Revoked == other.Revoked
 }
 
-// record is the stored form of a row, or uses that are yet to be added to it. The zero record has no uses.
+// record holds either a stored row or uses that have yet to be merged into one. The zero record has no uses.
 type record struct {
-	details             // details of the last use, unless that was of an old copy; see isOldCopy
+	details             // from the last use, ignoring outdated copies of the key; see isOldCopy
 	FirstUsed time.Time `json:"first_used"`
 	LastUsed  time.Time `json:"last_used"`
 }
 
-// parse returns the zero record for a row that is missing or damaged. The key's next use writes it again.
+// parse decodes a row. It returns the zero record if the row is missing or corrupt, and the key's next use rewrites it.
 func parse(value []byte) (r record) {
 	if json.Unmarshal(value, &r) != nil {
 		return record{}
@@ -102,15 +102,16 @@ func (r record) encode() []byte {
 	return value
 }
 
-// isOldCopy reports whether r's last use had expired, and other has a later expiry. The key was then renewed under
-// the same id, and a client still sends the old one. An issued key has no copies: its expiry was shortened.
+// isOldCopy reports whether r's key was already expired when last used and other has a later expiry. That means that
+// the key was renewed under the same id but a client is still sending the old copy. It's always false for an issued
+// key, where an earlier expiry means that the expiry was brought forward.
 func (r record) isOldCopy(key id, other record) bool {
 	wasExpired := !r.ExpiresAt.IsZero() && !r.LastUsed.Before(r.ExpiresAt)
 	lastsLonger := other.ExpiresAt.IsZero() || other.ExpiresAt.After(r.ExpiresAt)
 	return wasExpired && lastsLonger && !other.LastUsed.IsZero() && !issuedkey.IsID(key.name)
 }
 
-// detailsAfter returns the details to show for a key that had the uses of r, and then those of later.
+// detailsAfter returns the details to show for a key, given its earlier uses in r and its more recent ones in later.
 func (r record) detailsAfter(key id, later record) details {
 	if !later.isOldCopy(key, r) {
 		return later.details
@@ -119,7 +120,7 @@ func (r record) detailsAfter(key id, later record) details {
 	return r.details
 }
 
-// with returns r merged with other uses of a key. It doesn't matter which of the two is r, and neither does a repetition.
+// with returns r merged with other uses of the same key. Merging is commutative and idempotent.
 func (r record) with(key id, other record) record {
 	if r.FirstUsed.IsZero() || other.FirstUsed.Before(r.FirstUsed) {
 		r.FirstUsed = other.FirstUsed
@@ -133,7 +134,7 @@ func (r record) with(key id, other record) record {
 	return r
 }
 
-// combine returns the records of stored rows, with the uses that aren't written yet.
+// combine parses the stored rows and merges in the unwritten uses.
 func combine(rows []lists.Row, unwritten map[id]record) map[id]record {
 	all := make(map[id]record, len(rows))
 	for _, row := range rows {

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// RecentUse is how long a revoked or expired key is called "still tried" after its last request.
+// RecentUse is how long a revoked or expired key is shown as "still tried" after its last request.
 const RecentUse = 7 * 24 * time.Hour
 
 // unconfirmed is the state of a key that may still work. It avoids the word "revoked", which scripts look for.
@@ -27,22 +27,22 @@ type Row struct {
 	FirstUsed   *time.Time `json:"first_used"`  // nil if the key was never used
 	LastUsed    *time.Time `json:"last_used"`   // nil if the key was never used
 	Revoked     bool       `json:"revoked"`
-	StillTried  bool       `json:"still_tried"` // it was revoked before its last use
+	StillTried  bool       `json:"still_tried"` // used after being revoked
 	OldSecret   bool       `json:"old_secret"`
 	UsedBy      []Project  `json:"used_by,omitempty"` // for an unused id, some other projects that have a key with this id
 
 	Denied bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so the key gets 403
 
-	Unconfirmed bool `json:"revocation_unconfirmed,omitempty"` // it's revoked at this gateway, but may work at another
+	Unconfirmed bool `json:"revocation_unconfirmed,omitempty"` // revoked on this gateway, but may still work on another
 }
 
-// Project is a project with its name in the policy, which may be empty.
+// Project holds a project's id and its name from the policy, which may be empty.
 type Project struct {
 	ProjectID   uuid.UUID `json:"project_id"`
 	ProjectName string    `json:"project_name,omitempty"`
 }
 
-// Label returns the project's name, or else its id.
+// Label returns the project's name, or its id if it has no name.
 func (p Project) Label() string { return cmp.Or(p.ProjectName, p.ProjectID.String()) }
 
 func (r record) row(project Project, keyID string, revoked bool) Row {
@@ -64,7 +64,7 @@ func shown(t time.Time) *time.Time {
 	return new(t.UTC().Truncate(time.Second))
 }
 
-// State says in a few words what an operator should know about the key.
+// State returns a short summary of the key's status for operators.
 func (r Row) State(now time.Time) string {
 	if r.LastUsed == nil {
 		return r.stateWithoutUse()

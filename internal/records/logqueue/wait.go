@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// LongestWait is the time limit of WriteAndWait.
+// LongestWait is the timeout for WriteAndWait.
 const LongestWait = 2 * time.Second
 
 var errClosed = errors.New("it is closed")
@@ -18,11 +18,11 @@ type waiters struct {
 	err     error // why the group wasn't written in time; set before done is closed
 }
 
-// WriteAndWait is like Write, but waits until the line is written, for at most LongestWait. If the wait times out, the
-// line stays in the queue.
+// WriteAndWait is like Write, but blocks until the line is written, for at most LongestWait. If it times out, the line
+// stays in the queue.
 //
-// From then on until the log recovers, it fails at once, and adds no line. So callers don't pile up behind a log that
-// stays broken, and the queue keeps its space for other lines.
+// After a timeout, calls fail immediately without queuing their line until the log recovers. This keeps callers from
+// piling up behind a broken log and saves queue space for other lines.
 func (q *Queue) WriteAndWait(line []byte) error {
 	w, err := q.addAwaited(line)
 	if err != nil {
@@ -55,13 +55,13 @@ func (q *Queue) addAwaited(line []byte) (*waiters, error) {
 
 		select {
 		case q.awaited <- struct{}{}:
-		default: // the goroutine knows already
+		default: // a signal is already pending
 		}
 	}
 	return last.waiters, nil
 }
 
-// timeOut ends the wait for a group that still isn't written.
+// timeOut fails the waiters of a group that hasn't been written in time.
 func (q *Queue) timeOut(w *waiters) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -76,7 +76,7 @@ func (q *Queue) timeOut(w *waiters) {
 	w.end(q.err)
 }
 
-// end lets the waiters go on, unless they have already. The caller holds the queue's mutex. w may be nil.
+// end releases the waiters if they're still waiting. The caller holds the queue's mutex. w may be nil.
 func (w *waiters) end(err error) {
 	if w == nil || w.timeout == nil {
 		return
@@ -88,8 +88,8 @@ func (w *waiters) end(err error) {
 	close(w.done)
 }
 
-// letOthersJoin runs the goroutines that are ready, if the next write is awaited and has space for their lines. A waiter
-// can't afford a pause, but without this, a busy program would make a system call for nearly every line.
+// letOthersJoin yields to other goroutines if the next group has a waiter and can still accept lines. Sleeping would
+// delay the waiter too much, but without yielding, a busy program would make a system call for nearly every line.
 func (q *Queue) letOthersJoin() {
 	q.mu.Lock()
 	isOpen := len(q.groups) == 1 && q.groups[0].waiters != nil

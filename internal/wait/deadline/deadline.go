@@ -1,8 +1,8 @@
-// Package deadline has a context that only time can end.
+// Package deadline provides a context that expires at a fixed time and can't be canceled.
 //
-// A store has to return soon after its caller's context is done. With an ordinary context that can happen at any moment,
-// so one goroutine has to watch the context while another one talks to the server. With this context, the store knows
-// how long it has, and can do the work in its caller's goroutine.
+// A store must return soon after its caller's context is done. An ordinary context can be canceled at any moment, so
+// one goroutine has to watch it while another talks to the server. With this context, the store knows how much time it
+// has and can do the work on the caller's goroutine.
 package deadline
 
 import (
@@ -11,12 +11,12 @@ import (
 	"time"
 )
 
-// At returns a context that ends at the given time. It can't be canceled, and has no values. Its timer starts only when
-// something waits for it.
+// At returns a context that expires at end. It can't be canceled and carries no values. Its timer is created only when
+// something waits on it.
 func At(end time.Time) context.Context { return &fixedContext{end: end} }
 
-// Outlasts reports whether ctx is certain not to end within d. That's known only of a context from [At]: one that is
-// derived from it can be canceled.
+// Outlasts reports whether ctx is guaranteed to remain active for at least d. This can be true only for a context
+// returned directly by [At], since derived contexts can be canceled.
 func Outlasts(ctx context.Context, d time.Duration) bool {
 	f, ok := ctx.(*fixedContext)
 	return ok && time.Until(f.end) > d
@@ -26,7 +26,7 @@ type fixedContext struct {
 	end time.Time
 
 	start sync.Once
-	timed context.Context // has the timer; read it through withTimer
+	timed context.Context // created lazily; access through withTimer
 }
 
 func (f *fixedContext) withTimer() context.Context {
@@ -51,7 +51,7 @@ func (f *fixedContext) Err() error {
 
 func (*fixedContext) Value(any) any { return nil }
 
-// AfterFunc is for package context. Without it, each context that is derived from this one would need a goroutine.
+// AfterFunc is used by package context, which would otherwise start a goroutine for each derived context.
 func (f *fixedContext) AfterFunc(call func()) (stop func() bool) {
 	return context.AfterFunc(f.withTimer(), call)
 }
