@@ -85,18 +85,18 @@ var errContended = errors.New("other gateways keep changing the same rows")
 //
 // After an error, some rows may have changed. So merge should change nothing when it's applied to its own result.
 func Merge(ctx context.Context, s Storage, list string, perGroup int, keys []Key, merge func(Key, []byte) []byte) (refused []Key, err error) {
-	for open := range slices.Chunk(keys, keysPerCall) {
-		for attempt := 0; len(open) > 0; attempt++ {
+	for pending := range slices.Chunk(keys, keysPerCall) {
+		for attempt := 0; len(pending) > 0; attempt++ {
 			if attempt == maxAttempts {
 				return refused, errContended
 			}
 
-			byOutcome, err := mergeOnce(ctx, s, list, perGroup, open, merge)
+			byOutcome, err := mergeOnce(ctx, s, list, perGroup, pending, merge)
 			if err != nil {
 				return refused, err
 			}
 			refused = append(refused, byOutcome[NoSpace]...)
-			open = byOutcome[Outdated] // try again with the rows that another gateway has changed
+			pending = byOutcome[Outdated] // try again with the rows that another gateway has changed
 		}
 	}
 	return refused, nil

@@ -32,7 +32,7 @@ func OpenRegistry(path string, readOnly bool) (io.Closer, error) {
 		return &registryFile{path: path}, nil
 	}
 
-	if err := createFolder("registry file", path); err != nil {
+	if err := createParentDir("registry file", path); err != nil {
 		return nil, err
 	}
 	db, err := openFile(path, fileKind{name: "registry file", checkFormat: checkRegistryFormat, damaged: errRegistryDamaged, readOnly: readOnly})

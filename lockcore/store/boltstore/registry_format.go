@@ -42,7 +42,7 @@ func checkRegistryFormat(tx *bbolt.Tx) error {
 	if registry == nil {
 		return errors.New("it isn't a registry: give the registry its own file")
 	}
-	return checkNumber(registry.Get(formatKey), registryFormat, errRegistryDamaged)
+	return checkFormatVersion(registry.Get(formatKey), registryFormat, errRegistryDamaged)
 }
 
 // prepareRegistry creates the buckets that are missing, and records the format.

@@ -77,8 +77,8 @@ func (e *entry) isLease(now int64) bool { return !e.IsRelease() && !hasEnded(e.E
 // isOver reports whether all versions would have ended by now, so that no gateway can put one back.
 func (e *entry) isOver(now int64) bool { return hasEnded(max(e.Expires, e.earlier), now) }
 
-// toPutBack returns what a primary in a new epoch has to get, if anything.
-func (e *entry) toPutBack(now int64) (v Version, needed bool) {
+// toRestore returns what a primary in a new epoch has to get, if anything.
+func (e *entry) toRestore(now int64) (v Version, needed bool) {
 	switch {
 	case e.IsRelease():
 		return e.Version, !e.isOver(now)

@@ -125,13 +125,13 @@ func (l *Ledger) add(lock store.LockID, e entry) {
 
 	e.earlier = max(old.earlier, old.Expires)
 	e.shared = old.shared || e.skipsVersions(old)
-	e.Holder = l.share(e.Holder)
+	e.Holder = l.intern(e.Holder)
 	*old = e
 }
 
-// share returns a copy of a holder's name. The leases of one holder usually get the same copy. Package unique would
+// intern returns a copy of a holder's name. The leases of one holder usually get the same copy. Package unique would
 // guarantee that, but it costs more than it saves if each lease has a different holder.
-func (l *Ledger) share(holder string) string {
+func (l *Ledger) intern(holder string) string {
 	recent := &l.holders[maphash.String(l.seed, holder)%uint64(len(l.holders))]
 	if *recent != holder {
 		*recent = strings.Clone(holder)

@@ -85,7 +85,7 @@ func (l *Ledger) Due(primary string, now int64) (all []DueChange) {
 			continue
 		}
 		if e := l.entries[lock]; e != nil {
-			if version, needed := e.toPutBack(now); needed {
+			if version, needed := e.toRestore(now); needed {
 				all = append(all, DueChange{Change{lock, version}, *e, review})
 				continue
 			}

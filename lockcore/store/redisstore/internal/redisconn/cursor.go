@@ -13,7 +13,7 @@ import (
 // fields distort a comparison with HLEN. This one can miss a change that skips only a handful of names.
 
 const (
-	mostPasses = 3
+	maxPasses = 3
 
 	// Redis allows any scan to repeat names. So after the first pass, one repeat among this many names is harmless.
 	namesPerHarmlessRepeat = 100
@@ -29,7 +29,7 @@ type PageReader func(cursor uint64, found func(name string)) (next uint64, err e
 // ScanPages reads all pages of a SCAN or HSCAN, and reads them again if the server may have changed in between. So
 // handling a name twice has to be harmless.
 func ScanPages(read PageReader) error {
-	for pass := range mostPasses {
+	for pass := range maxPasses {
 		names, repeats, err := scanOnce(read)
 		isHarmless := pass > 0 && repeats <= names/namesPerHarmlessRepeat
 		if err != nil || repeats == 0 || isHarmless {

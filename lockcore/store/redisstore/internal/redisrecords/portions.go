@@ -23,11 +23,11 @@ const (
 
 // runsPerTrip returns how many runs of a script to pipeline, given how long a single run has taken with its round trip.
 // A run takes Redis up to about a millisecond, so Redis stays idle for half of the time.
-func runsPerTrip(single time.Duration, most int) int {
+func runsPerTrip(single time.Duration, maxRuns int) int {
 	if single < remoteRoundTrip {
 		return 1
 	}
-	return min(int(single/time.Millisecond), most)
+	return min(int(single/time.Millisecond), maxRuns)
 }
 
 // scanHash visits the pages of a hash, in which fields and values alternate. A field may appear more than once.
