@@ -1,17 +1,17 @@
-// Package kv is a minimal key-value interface for a database that one process uses. It lets the packages usage and
-// lists have a single implementation for both memory and a local file.
+// Package kv defines a minimal key-value interface for a single-process database. It lets the usage and lists packages
+// use the same code for in-memory and file storage.
 package kv
 
 import "sync"
 
-// DB has buckets of keys and values. It's safe for concurrent use.
+// DB stores key-value pairs in named buckets. It's safe for concurrent use.
 type DB interface {
 	View(func(Tx)) error
-	// Update applies all changes of do, or none.
+	// Update calls do and applies its changes atomically.
 	Update(do func(Tx)) error
 }
 
-// Tx reads and changes a DB. If a change fails, Update returns the error.
+// Tx is a transaction on a DB. If a write fails, Update returns the error.
 type Tx interface {
 	// Get returns "" for a missing key.
 	Get(bucket, key string) string

@@ -1,5 +1,5 @@
-// Package lists keeps small rows of JSON that any gateway may write, such as one for each gateway or job. They're
-// stored beside the audit history. They're only information: no decision about a lock may depend on them.
+// Package lists stores small JSON rows that any gateway may write, such as one row per gateway or job. The rows live
+// alongside the audit history. They are purely informational: lock decisions must not depend on them.
 package lists
 
 import (
@@ -10,41 +10,41 @@ import (
 	"strings"
 )
 
-// MaxRows is the maximum number of rows that [Merge] lets a list have.
+// MaxRows is the maximum number of rows in a list, as enforced by [Merge].
 const MaxRows = 100_000
 
-// Storage keeps lists for any number of gateways. Implementations are safe for concurrent use.
-// The name of a list has lower-case letters and underscores.
+// Storage stores lists shared by any number of gateways. Implementations are safe for concurrent use. List names
+// consist of lowercase letters and underscores.
 type Storage interface {
-	// Rows returns the rows of one group, or all if group is empty, in any order.
+	// Rows returns the rows in a group, in no particular order. An empty group selects the whole list.
 	Rows(ctx context.Context, list, group string) ([]Row, error)
 
-	// Get returns the value of each key: nil if it has no row.
+	// Get returns the value for each key, or nil if the row doesn't exist.
 	Get(ctx context.Context, list string, keys []Key) ([][]byte, error)
 
-	// Swap applies each change if the row still has its old value. It adds no row to a group that has perGroup
-	// rows, or to a list that has MaxRows. The keys are distinct. After an error, any changes may have been applied.
+	// Swap applies each change as a compare-and-swap. It won't grow a group beyond perGroup rows or a list beyond
+	// MaxRows. The keys must be distinct. On error, any subset of the changes may have been applied.
 	Swap(ctx context.Context, list string, perGroup int, changes []Change) ([]Outcome, error)
 
-	// Put sets the value of a row, and costs less than a Swap. It's for lists whose rows have one writer each: it
-	// ignores the limits, and its rows may not count towards them.
+	// Put sets a row's value unconditionally, which is cheaper than Swap. It's meant for lists with a single writer per
+	// row. It ignores the size limits, and the rows it adds might not count toward them.
 	Put(ctx context.Context, list string, row Row) error
 }
 
-// Receipts is the list in which gateways note what the registry has confirmed.
+// Receipts is the list in which gateways record confirmed registry changes.
 const Receipts = "registry_receipts"
 
-// IsEssential reports whether a Storage should apply a Swap in this list even when its server is full. These few rows
-// show that something was lost: usage, for which a full server is one cause, or changes of the registry.
+// IsEssential reports whether Swap should write to this list even when the server is full. These lists are small and
+// are needed to detect lost registry changes and lost usage, which a full server can itself cause.
 func IsEssential(list string) bool { return strings.HasPrefix(list, "usage_") || list == Receipts }
 
-// Key names a row. Both parts are valid UTF-8 without NUL. Group has no slash, and isn't empty.
+// Key identifies a row. Both fields must be valid UTF-8 without NUL bytes. Group must be non-empty and contain no slash.
 type Key struct{ Group, Name string }
 
-// String returns the key as one text.
+// String returns the key in the form "group/name".
 func (k Key) String() string { return k.Group + "/" + k.Name }
 
-// ParseKey is the reverse of [Key.String].
+// ParseKey is the inverse of [Key.String].
 func ParseKey(text string) Key {
 	group, name, _ := strings.Cut(text, "/")
 	return Key{group, name}
@@ -68,7 +68,7 @@ type Outcome int
 // These numbers must not change: the stores' Lua and SQL code uses them too.
 const (
 	Applied  Outcome = iota
-	Outdated         // the row has another value
+	Outdated         // the row's value doesn't match Change.Old
 	NoSpace          // the group or the list is full
 )
 
@@ -79,11 +79,11 @@ const (
 
 var errContended = errors.New("other gateways keep changing the same rows")
 
-// Merge sets each row to the value that merge returns for its current value. In both values, nil means that there is no
-// row. merge is called again if another gateway has changed the row meanwhile. Merge returns the keys of the new rows
+// Merge replaces each row's value with the result of calling merge on it. A nil argument or result means that there is
+// no row. If another gateway changes the row concurrently, merge is called again. Merge returns the keys of new rows
 // that were refused because their group or the list is full.
 //
-// After an error, some rows may have changed. So merge should change nothing when it's applied to its own result.
+// On error, some rows may already have changed, so merge should be idempotent.
 func Merge(ctx context.Context, s Storage, list string, perGroup int, keys []Key, merge func(Key, []byte) []byte) (refused []Key, err error) {
 	for pending := range slices.Chunk(keys, keysPerCall) {
 		for attempt := 0; len(pending) > 0; attempt++ {
@@ -96,14 +96,14 @@ func Merge(ctx context.Context, s Storage, list string, perGroup int, keys []Key
 				return refused, err
 			}
 			refused = append(refused, byOutcome[NoSpace]...)
-			pending = byOutcome[Outdated] // try again with the rows that another gateway has changed
+			pending = byOutcome[Outdated] // retry the rows that another gateway changed
 		}
 	}
 	return refused, nil
 }
 
-// mergeOnce reads the rows, and tries once to swap in their merged values. It returns the keys by the outcome of their
-// change. Rows that merge leaves as they are have no outcome.
+// mergeOnce reads the rows and makes one attempt to swap in their merged values. It returns the keys grouped by
+// outcome, omitting rows that merge left unchanged.
 func mergeOnce(ctx context.Context, s Storage, list string, perGroup int, keys []Key, merge func(Key, []byte) []byte) (map[Outcome][]Key, error) {
 	values, err := s.Get(ctx, list, keys)
 	if err != nil {

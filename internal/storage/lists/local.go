@@ -10,8 +10,8 @@ import (
 // InMemory returns an empty Storage for one gateway.
 func InMemory() Storage { return In(kv.InMemory()) }
 
-// In returns a Storage that keeps its lists in db. The bucket "list:NAME" holds the rows. The bucket "list:NAME:sizes"
-// holds the number of rows in each group, and under the key "/" the number in the whole list.
+// In returns a Storage backed by db. The "list:NAME" bucket holds the rows. The "list:NAME:sizes" bucket holds each
+// group's row count, with the list's total under the key "/".
 func In(db kv.DB) Storage { return localStorage{db} }
 
 type localStorage struct{ db kv.DB }
@@ -51,7 +51,7 @@ func (l localStorage) Swap(_ context.Context, list string, perGroup int, changes
 	})
 }
 
-// swap applies one change if the row still has its old value, and keeps the counts of rows up to date.
+// swap applies one change if the row still has its old value, and updates the row counts.
 func swap(tx kv.Tx, bucket string, perGroup int, c Change) Outcome {
 	sizes := bucket + ":sizes"
 	switch {
@@ -75,7 +75,7 @@ func sizeOf(tx kv.Tx, sizes, group string) int {
 	return size
 }
 
-// resize changes the number of rows of a group, and that of the whole list, by the same amount.
+// resize adjusts the row counts of both the group and the whole list.
 func resize(tx kv.Tx, sizes, group string, by int) {
 	for _, key := range []string{group, wholeList} {
 		text := ""

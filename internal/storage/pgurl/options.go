@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// options maps each of the driver's options to a description of its valid values. That's empty for options whose values
-// need no advice.
+// options maps each driver option to a description of its valid values, or to "" if no advice is needed.
 var options = map[string]string{
 	"connect_timeout":      "a whole number of seconds, like connect_timeout=5",
 	"port":                 "a number from 1 to 65535",
@@ -36,15 +35,15 @@ func Spelling(name string) string {
 // rejection extracts the option's name from the driver's message about an invalid value.
 var rejection = regexp.MustCompile(`(?:invalid|unknown|cannot parse) (\w+)|(\w+) (?:is invalid|too small)`)
 
-// ExplainValue rewrites the driver's message about an invalid value, so that it says what to write instead. It returns
-// other messages as they are.
+// ExplainValue rewrites a driver error message about an invalid value to say what is allowed. Other messages are
+// returned unchanged.
 func ExplainValue(message string) string {
 	found := rejection.FindStringSubmatch(message)
 	if found == nil {
 		return message
 	}
 
-	name := found[1] + found[2] // only one of the two groups has matched
+	name := found[1] + found[2] // only one of the two groups matches
 	switch {
 	case options[name] != "":
 		return fmt.Sprintf("%s is invalid; use %s", name, options[name])
@@ -59,8 +58,8 @@ var (
 	plainName   = regexp.MustCompile(`^[A-Za-z][\w-]{0,39}$`)
 )
 
-// optionMistake describes the first option that isn't a valid NAME=VALUE. Text after a password option may be part of
-// the password, so in that position only known options are named.
+// optionMistake describes the first option that isn't a valid NAME=VALUE pair. Anything after a password option may be
+// part of the password, so from there on it mentions only known option names.
 func optionMistake(query string) string {
 	afterPassword := false
 	for pair := range strings.SplitSeq(query, "&") {

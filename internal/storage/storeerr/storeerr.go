@@ -1,4 +1,4 @@
-// Package storeerr marks the errors of a store that the gateway treats in a special way, without exporting them.
+// Package storeerr identifies store errors that the gateway handles specially, without adding them to the public API.
 package storeerr
 
 import (
@@ -10,14 +10,14 @@ import (
 // ErrInUse means that another process has opened the local store.
 var ErrInUse = errors.New("in use by another process")
 
-// ErrNoTables means that a database which is only being read lacks the tables, so it has none of their data.
+// ErrNoTables means that a database opened read-only doesn't have the tables, so there is no data to read.
 var ErrNoTables = errors.New("the database has no such tables")
 
 type lastingError struct{ error }
 
 func (e lastingError) Unwrap() error { return e.error }
 
-// Lasting marks an error that lasts until an operator changes a setting, so that trying again soon is of no use.
+// Lasting marks an error that will persist until an operator changes a setting, so retrying right away is pointless.
 func Lasting(err error) error { return lastingError{err} }
 
 // IsLasting reports whether an error was marked by Lasting.
@@ -33,8 +33,8 @@ type diagnosableError struct {
 
 func (e diagnosableError) Unwrap() error { return e.error }
 
-// WithDiagnosis marks an error whose cause the store can look for, which takes more time than the failed call had. diagnose
-// returns advice, or "" if it has none.
+// WithDiagnosis attaches a function that investigates the cause of err, for checks too slow to run within the failed
+// call. diagnose returns advice, or "" if it has none.
 func WithDiagnosis(err error, diagnose func(context.Context) string) error {
 	return diagnosableError{err, diagnose}
 }

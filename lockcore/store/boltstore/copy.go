@@ -33,7 +33,7 @@ func (s *Store) Export(context.Context) (store.Snapshot, error) {
 	})
 }
 
-// readAll calls decode for each record of a real project. An error means that the record is damaged.
+// readAll calls decode for each record, skipping probe projects. Errors from decode are wrapped in store.ErrCorrupt.
 func readAll(bucket *bbolt.Bucket, decode func(id store.LockID, record []byte) error) error {
 	return bucket.ForEach(func(k, v []byte) error {
 		if len(k) < 16 || store.IsProbe(uuid.UUID(k[:16])) {
@@ -66,7 +66,7 @@ func (s *Store) Import(_ context.Context, part store.Snapshot) error {
 			}
 		}
 
-		// Update the counts in memory last, because a rollback after an error above wouldn't undo that.
+		// Update the in-memory counts last, because a rollback wouldn't undo this step.
 		for id, lease := range merged.Leases {
 			s.leaseCounts.set(id.Project, id.Key, lease)
 		}

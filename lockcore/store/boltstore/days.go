@@ -8,14 +8,14 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// maxDayCallers is how many callers of all projects are counted in a day. They take up to about 50 MB.
+// maxDayCallers is the maximum number of callers tracked per day across all projects. That many take about 50 MB.
 const maxDayCallers = 1_000_000
 
-// days are today's counts of callers. Like the callers' counts per minute, they're only in memory.
+// days holds today's per-caller request counts. Like callers' per-minute counts, they are kept only in memory.
 type days struct {
 	start   time.Time
-	counts  map[uuid.UUID]map[uuid.UUID]int64 // requests of each caller of each project
-	callers int                               // number of callers in all projects
+	counts  map[uuid.UUID]map[uuid.UUID]int64 // request counts by project, then caller
+	callers int                               // number of callers across all projects
 }
 
 // get returns today's counts for a request's caller. When a new day has begun, it first drops all counts.
@@ -28,7 +28,7 @@ func (d *days) get(charge ratelimit.Charge, now time.Time) ratelimit.Day {
 	return ratelimit.Day{Start: d.start, Count: counts[charge.Caller], Callers: int64(len(counts)), Full: d.callers >= maxDayCallers}
 }
 
-// set saves a caller's day after the rule has counted a request. get must have been called first.
+// set stores a caller's daily count after a request is admitted. get must be called first.
 func (d *days) set(charge ratelimit.Charge, day ratelimit.Day) {
 	if day.Count == 0 {
 		return

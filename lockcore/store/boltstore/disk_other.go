@@ -4,5 +4,5 @@ package boltstore
 
 import "github.com/project-locks/gateway/internal/audit/history"
 
-// freeDisk doesn't know the free space on this system.
+// freeDisk reports unlimited space, because the real figure isn't available on this platform.
 func freeDisk(string) int64 { return history.Unlimited }

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history"
 )
 
-// freeDisk returns the free bytes on the disk of a file.
+// freeDisk returns the number of free bytes on the file system that contains path.
 func freeDisk(path string) int64 {
 	var disk syscall.Statfs_t
 	if err := syscall.Statfs(path, &disk); err != nil || disk.Blocks == 0 { // some file systems don't report their size

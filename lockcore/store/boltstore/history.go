@@ -24,20 +24,20 @@ const (
 	diskReserve    = 64 << 20 // bytes that the history leaves free for the store file
 )
 
-// The history file has a bucket for each segment. In that bucket, segmentKey has the segment's first time, last time
-// and size. Each other key is a record's key, followed by the segment's size up to that record, which makes it unique.
-// Numbers have 8 bytes.
+// The history file has one bucket per segment. Within a bucket, segmentKey stores the segment's first and last
+// timestamps and its size. Every other key consists of a record's key followed by the segment's running size, which
+// makes it unique. All numbers are 8 bytes long.
 var segmentKey = []byte("segment")
 
-// notesBucket has the notes, as keys with notePrefix. Older gateways take it for an empty segment that has expired.
+// notesBucket stores the notes under keys that start with notePrefix. Older gateways see it as an empty, expired segment.
 var notesBucket = []byte("notes")
 
 const notePrefix = "note:"
 
 var _ audit.Keeper = (*Store)(nil)
 
-// OpenHistory implements audit.Keeper. The history is a file beside the store's, with ".audit" added to its name. Usage
-// and lists are in another file, with ".usage" added.
+// OpenHistory implements audit.Keeper. The history is stored next to the store file, with an ".audit" suffix. Usage and
+// lists go in a separate file with a ".usage" suffix.
 func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
 	return history.New(&historyFile{path: s.db.Path() + ".audit", rows: &historyFile{path: s.db.Path() + history.RowsSuffix}}, r), nil
 }
@@ -45,11 +45,11 @@ func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
 // historyFile implements history.Storage.
 type historyFile struct {
 	path string
-	rows *historyFile // the file for usage and lists, see rowsFile; nil if this is that file
+	rows *historyFile // the file for usage and lists (see rowsFile); nil in that file's own historyFile
 
 	mu  sync.Mutex
 	db  *bbolt.DB // nil until the file has been opened
-	err error     // why the file won't be opened again
+	err error     // sticky error that prevents reopening
 }
 
 // open opens the file on first use. After an error, the next call tries again, unless the file is damaged or closed.
@@ -102,7 +102,7 @@ func decodeSegment(name string, v []byte) history.Segment {
 }
 
 func encodeInts(numbers ...int64) []byte {
-	encoded, _ := binary.Append(nil, binary.BigEndian, numbers) // fails only for other types
+	encoded, _ := binary.Append(nil, binary.BigEndian, numbers) // can't fail for []int64
 	return encoded
 }
 
@@ -114,7 +114,7 @@ func (f *historyFile) Add(_ context.Context, s history.Segment, records []histor
 			return err
 		}
 
-		// If the segment exists, widen its range of times, and go on from its size.
+		// If the segment exists, extend its time range and add to its current size.
 		if v := b.Get(segmentKey); v != nil {
 			old := decodeSegment(s.Name, v)
 			s.First = min(s.First, old.First)
@@ -144,7 +144,7 @@ func (f *historyFile) Read(_ context.Context, addresses []history.Address) ([][]
 	})
 }
 
-// readRecords returns bbolt's keys of the records with one key, and a copy of their values.
+// readRecords finds all records with the given key. It returns their bbolt keys and a copy of their concatenated values.
 func readRecords(b *bbolt.Bucket, key int64) (stored [][]byte, joined []byte) {
 	var values [][]byte
 	cursor := b.Cursor()
@@ -166,7 +166,7 @@ func (f *historyFile) Merge(_ context.Context, name string, low, high int64) err
 	})
 }
 
-// mergeRecords replaces all records that have one key with a single record that has their joined values.
+// mergeRecords concatenates all records with the given key into a single record.
 func mergeRecords(b *bbolt.Bucket, key int64) error {
 	stored, values := readRecords(b, key)
 	if len(stored) < 2 {

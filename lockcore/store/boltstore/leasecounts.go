@@ -9,11 +9,10 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// leaseCounts has the number of leases of each project. It's kept in memory, and only used within
-// write transactions, so it needs no mutex.
+// leaseCounts tracks the number of leases per project in memory. It is guarded by Store.writing.
 type leaseCounts map[uuid.UUID]*leases
 
-// leases are the leases of one project. queue is a heap whose first entry ends first.
+// leases holds one project's leases. queue is a min-heap ordered by freeAt.
 type leases struct {
 	byKey map[string]*entry
 	queue []*entry
@@ -50,7 +49,7 @@ func (c leaseCounts) set(project uuid.UUID, key string, lease lockcore.Lease) {
 	}
 }
 
-// count returns the number of leases that haven't ended at now.
+// count returns the number of a project's leases that haven't ended as of now.
 func (c leaseCounts) count(project uuid.UUID, now time.Time) int64 {
 	l := c[project]
 	if l == nil {
@@ -63,7 +62,7 @@ func (c leaseCounts) count(project uuid.UUID, now time.Time) int64 {
 	return int64(len(l.queue))
 }
 
-// What follows implements heap.Interface.
+// The methods below implement heap.Interface.
 
 func (l *leases) Len() int           { return len(l.queue) }
 func (l *leases) Less(i, j int) bool { return l.queue[i].freeAt.Before(l.queue[j].freeAt) }

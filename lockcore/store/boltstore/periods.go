@@ -9,20 +9,20 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// maxPeriodCallers is how many counts of callers all projects and periods have together.
+// maxPeriodCallers is the maximum number of per-caller counters across all projects and periods.
 const maxPeriodCallers = 1_000_000
 
-// periods are the counts for the lists of limits in charges. They're only in memory.
+// periods holds the counters for the limits in Charge.Limits. They are kept only in memory.
 type periods struct {
 	windows map[time.Duration]*window // the current window of each period that is in use
-	callers int64                     // number of callers' counts in all of them
+	callers int64                     // number of per-caller counters across all windows
 }
 
-// window has the counts of all projects, because their windows end together.
+// window holds one period's counters for all projects, since every project's window ends at the same time.
 type window struct {
 	end     time.Time
 	counts  map[countID]int64
-	callers map[uuid.UUID]int64 // number of callers' counts in each project
+	callers map[uuid.UUID]int64 // number of per-caller counters in each project
 }
 
 type countID struct{ project, id uuid.UUID }
@@ -40,7 +40,8 @@ func (p *periods) advance(now time.Time) {
 	}
 }
 
-// get returns a request's count for a limit, and how many more counts of callers its window takes. Call advance first.
+// get returns a request's count for a limit and the number of per-caller counters that can still be added to its
+// window. Call advance first.
 func (p *periods) get(charge *ratelimit.Charge, limit ratelimit.Limit, now time.Time) (count, space int64) {
 	if p.windows == nil {
 		p.windows = map[time.Duration]*window{}
@@ -55,7 +56,8 @@ func (p *periods) get(charge *ratelimit.Charge, limit ratelimit.Limit, now time.
 	return count, min(limit.MaxCallers()-w.callers[charge.Project], maxPeriodCallers-p.callers)
 }
 
-// set saves the count of an admitted request, unless there was no space for it. Call get first.
+// set stores the count after a request is admitted. It ignores a count of 0, which means that there was no capacity for
+// a new counter. Call get first.
 func (p *periods) set(charge *ratelimit.Charge, limit ratelimit.Limit, count int64) {
 	if count == 0 {
 		return

@@ -14,18 +14,17 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// A file of format 2 has these buckets. Numbers are big-endian, times are in milliseconds since 1970
-// unless noted.
+// A format 2 file has the buckets below. Numbers are big-endian, and times are Unix milliseconds unless noted.
 //
-//	leases  project (16 bytes) + key     → owner (16), fencing token (8), expiry (8), acquired at (8), length of holder (1), holder
+//	leases  project (16 bytes) + key     → owner (16), fencing token (8), expiry (8), acquired at (8), holder length (1), holder
 //	fences  project (16 bytes)           → last fencing token (8)
-//	quotas  project (16) + counter (1)   → start of the minute (8), count (8), count of the reserve (8)
-//	lines   project (16) + name          → when it can be deleted (8), the record of package waitline; older gateways ignore it
+//	quotas  project (16) + counter (1)   → start of the minute (8), count (8), reserve count (8)
+//	lines   project (16) + name          → expiry (8), waitline record; older gateways ignore this bucket
 //	clock   "last"                       → time of the last write (8), in microseconds
-//	meta    "format"                     → number of the format (8)
+//	meta    "format"                     → format version (8)
 //
-// Format 1 has only leases and fences. Its leases have no holder, and the deadline instead
-// of the time of acquisition. They stay as they are until they're renewed.
+// Format 1 has only leases and fences. Its leases have no holder and store the deadline in place of the acquisition
+// time. They aren't converted until they're renewed.
 var (
 	leasesBucket = []byte("leases")
 	fencesBucket = []byte("fences")
@@ -46,7 +45,7 @@ func leaseKey(project uuid.UUID, key string) []byte {
 
 func quotaKey(k ratelimit.Key) []byte { return append(k.Project[:], byte(k.Counter)) }
 
-// load reads the leases of some locks, and the project's fencing token.
+// load reads the leases for the given keys and the project's last fencing token.
 func load(tx *bbolt.Tx, project uuid.UUID, keys []string) (r waitline.Records, err error) {
 	r.Leases = make([]lockcore.Lease, len(keys))
 	for i, key := range keys {
@@ -62,7 +61,7 @@ func saveFence(tx *bbolt.Tx, project uuid.UUID, fence int64) error {
 	return tx.Bucket(fencesBucket).Put(project[:], appendInts(nil, fence))
 }
 
-// saveLease deletes the record if the lease is zero.
+// saveLease writes a lease, or deletes its record if lease is the zero value.
 func saveLease(tx *bbolt.Tx, project uuid.UUID, key string, lease lockcore.Lease) error {
 	if lease == (lockcore.Lease{}) {
 		return tx.Bucket(leasesBucket).Delete(leaseKey(project, key))
@@ -94,7 +93,7 @@ func decodeLease(b []byte) (lockcore.Lease, error) {
 		AcquiredAt:   time.UnixMilli(decodeInt(b[32:])).UTC(),
 	}
 	if isFormat1 {
-		l.AcquiredAt = l.AcquiredAt.Add(-lockcore.MaxLifetime) // format 1 has the deadline in this field
+		l.AcquiredAt = l.AcquiredAt.Add(-lockcore.MaxLifetime) // format 1 stores the deadline in this field
 	} else {
 		l.Holder = string(b[leaseSize:])
 	}

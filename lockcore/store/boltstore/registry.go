@@ -20,13 +20,13 @@ var _ changes.Storage = (*registryFile)(nil)
 // registryFile implements changes.Storage.
 type registryFile struct {
 	path     string
-	db       *bbolt.DB // nil if the file is only read, and doesn't exist
+	db       *bbolt.DB // nil if a missing file was opened read-only
 	identity *fileIdentity
 }
 
-// OpenRegistry opens the registry in the file at path, for gateway.Config.Registry. It creates the file and its folder if
-// necessary, and fails at once if the file is damaged, isn't a registry, has a newer format, or is used by another
-// process. With readOnly, nothing is ever written, and a missing file is an empty registry.
+// OpenRegistry opens the registry file at path for use as gateway.Config.Registry, creating the file and its directory
+// if necessary. It fails immediately if the file is corrupt, isn't a registry, has a newer format, or is in use by
+// another process. If readOnly is set, nothing is ever written, and a missing file is treated as an empty registry.
 func OpenRegistry(path string, readOnly bool) (io.Closer, error) {
 	if readOnly && isMissing(path) {
 		return &registryFile{path: path}, nil
@@ -73,8 +73,8 @@ func (f *registryFile) Read(ctx context.Context, q changes.Query, visit func(cha
 	return f.visitSelected(ctx, func(tx *bbolt.Tx) ([]changes.Change, error) { return selectChanges(tx, q) }, visit)
 }
 
-// visitSelected visits the changes that one transaction selects. It calls visit afterwards, because an open transaction
-// delays a commit that grows the file, and that commit delays all other reads.
+// visitSelected runs selection in a transaction and calls visit for each result after the transaction ends. Keeping the
+// transaction open would block any commit that grows the file, which in turn would block all other reads.
 func (f *registryFile) visitSelected(ctx context.Context, selection func(*bbolt.Tx) ([]changes.Change, error), visit func(changes.Change) error) error {
 	var selected []changes.Change
 	err := guardRegistry(func() error {
@@ -101,12 +101,12 @@ func (f *registryFile) visitSelected(ctx context.Context, selection func(*bbolt.
 	return nil
 }
 
-// selectChanges returns the changes that a query without Latest selects. The file has no index of projects: a scan that skips the
-// others' records is fast enough for one gateway.
+// selectChanges returns the changes that match q, which must not have Latest set. There is no project index, because a
+// full scan is fast enough for a single gateway.
 func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, err error) {
 	bucket := tx.Bucket(changesBucket)
 	if bucket == nil {
-		return nil, nil // the file is only read, and the process that created it stopped before it was prepared
+		return nil, nil // opened read-only, and the file's creator exited before initializing it
 	}
 
 	if err := checkNeeded(bucket, q.Needs); err != nil {
@@ -135,7 +135,7 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 	return selected, nil
 }
 
-// checkNeeded returns changes.ErrMissingChange unless the bucket has a change. It has the zero Position.
+// checkNeeded returns changes.ErrMissingChange unless the bucket contains the given change. The zero Position always passes.
 func checkNeeded(bucket *bbolt.Bucket, needed changes.Position) error {
 	if needed.Number == 0 {
 		return nil
@@ -207,7 +207,7 @@ func (f *registryFile) Append(ctx context.Context, last changes.Position, added 
 	return fmt.Errorf("%w: registry file %s: %w", changes.ErrNotApplied, f.path, err)
 }
 
-// putChanges adds changes, or returns changes.ErrBehind unless the bucket ends with last.
+// putChanges appends changes to the bucket. It returns changes.ErrBehind unless last is the bucket's latest change.
 func putChanges(bucket *bbolt.Bucket, last changes.Position, added []changes.Change) (err error) {
 	var found changes.Change
 	if k, v := bucket.Cursor().Last(); k != nil {
@@ -219,7 +219,7 @@ func putChanges(bucket *bbolt.Bucket, last changes.Position, added []changes.Cha
 		return err
 	}
 
-	bucket.FillPercent = 1 // nothing is ever inserted between two records
+	bucket.FillPercent = 1 // the bucket is append-only
 	for _, c := range added {
 		if err := bucket.Put(appendInts(nil, c.Number), encodeChange(c)); err != nil {
 			return err

@@ -14,15 +14,15 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// registryFormat is the number of the layout below. Raise it for a change that an older gateway would misread.
+// registryFormat is the version of the layout below. Increment it for any change that an older gateway would misread.
 const registryFormat = 1
 
-// A registry's file has two buckets. registryBucket has the format, under formatKey. changesBucket has a record for each
-// change, under its number:
+// A registry file has two buckets. registryBucket stores the format version under formatKey. changesBucket stores one
+// record per change, keyed by change number:
 //
-//	project (16 bytes), stamp (16), time in Unix milliseconds (8), request id, author, key id, state
+//	project (16 bytes), stamp (16), time in Unix milliseconds (8), request ID, author, key ID, state
 //
-// The three texts each begin with their length, as a varint. The state is the rest of the record.
+// Each of the three strings has a varint length prefix. The state takes up the rest of the record.
 var (
 	registryBucket = []byte("registry")
 	changesBucket  = []byte("changes")
@@ -32,7 +32,7 @@ const changeHeader = 16 + 16 + 8
 
 var errDamagedChange = fmt.Errorf("%w (a change is cut short)", errRegistryDamaged)
 
-// checkRegistryFormat returns an error unless the file is new, or a registry in a format that this gateway knows.
+// checkRegistryFormat returns an error unless the file is either new or a registry in a supported format.
 func checkRegistryFormat(tx *bbolt.Tx) error {
 	if first, _ := tx.Cursor().First(); first == nil {
 		return nil
@@ -45,7 +45,7 @@ func checkRegistryFormat(tx *bbolt.Tx) error {
 	return checkFormatVersion(registry.Get(formatKey), registryFormat, errRegistryDamaged)
 }
 
-// prepareRegistry creates the buckets that are missing, and records the format.
+// prepareRegistry creates any missing buckets and records the format version.
 func prepareRegistry(tx *bbolt.Tx) error {
 	for _, name := range [][]byte{registryBucket, changesBucket} {
 		if _, err := tx.CreateBucketIfNotExists(name); err != nil {
@@ -65,7 +65,7 @@ func encodeChange(c changes.Change) []byte {
 	return append(record, c.State...)
 }
 
-// decodeChange returns a change that stays valid after the transaction.
+// decodeChange decodes a record. It copies the data, so the result remains valid after the transaction ends.
 func decodeChange(key, record []byte) (c changes.Change, err error) {
 	if len(key) != 8 || len(record) < changeHeader {
 		return c, errDamagedChange
@@ -88,7 +88,7 @@ func decodeChange(key, record []byte) (c changes.Change, err error) {
 	return c, nil
 }
 
-// isOfOtherProject reports whether a record can be skipped without decoding it.
+// isOfOtherProject reports whether a record belongs to a different project, without fully decoding it.
 func isOfOtherProject(record []byte, project uuid.UUID) bool {
 	return len(record) >= changeHeader && uuid.UUID(record[:16]) != project
 }

@@ -10,11 +10,11 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// recordsPerPage is how many records one transaction of readLatest looks at.
+// recordsPerPage is the number of records that readLatest scans per transaction.
 const recordsPerPage = 1000
 
-// readLatest is Read for a query with Latest. It goes from the last change to the first, a page at a time, so that a large
-// file is never in memory at once. Changes are only added at the end, so the pages still show one moment of the file.
+// readLatest implements Read for queries with Latest set. It scans from newest to oldest, one page at a time, to avoid
+// loading a large file into memory. The file is append-only, so the pages still form a consistent snapshot.
 func (f *registryFile) readLatest(ctx context.Context, q changes.Query, visit func(changes.Change) error) error {
 	scan := latestScan{query: q, before: math.MaxInt64, seen: map[subject]struct{}{}}
 	for !scan.done {
@@ -25,15 +25,15 @@ func (f *registryFile) readLatest(ctx context.Context, q changes.Query, visit fu
 	return nil
 }
 
-// latestScan is the progress of readLatest.
+// latestScan tracks the progress of readLatest.
 type latestScan struct {
 	query  changes.Query
-	before int64 // number of the last record that was looked at
+	before int64 // change number of the last record scanned
 	seen   map[subject]struct{}
 	done   bool
 }
 
-// subject identifies a project or a key. It's a hash, because that takes a quarter of the memory of the ids.
+// subject identifies a project or a key. It's a hash, which takes a quarter as much memory as the IDs.
 type subject [16]byte
 
 func subjectOf(c changes.Change) subject {

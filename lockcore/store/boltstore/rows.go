@@ -16,8 +16,7 @@ func (f *historyFile) Lists() lists.Storage { return lists.In(rowsFile{f.rows}) 
 // Usage implements history.Host.
 func (f *historyFile) Usage() usage.Storage { return usage.In(rowsFile{f.rows}) }
 
-// rowsFile implements kv.DB. Usage and lists have a file of their own, so that they survive if the history's file is
-// deleted.
+// rowsFile implements kv.DB. Usage and lists have their own file so that they survive if the history file is deleted.
 type rowsFile struct{ file *historyFile }
 
 func (r rowsFile) View(do func(kv.Tx)) error { return r.run((*bbolt.DB).View, do) }

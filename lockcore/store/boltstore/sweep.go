@@ -13,7 +13,7 @@ import (
 
 const (
 	sweepSize      = 1000                  // records per batch
-	sweepPause     = time.Second           // pause between two batches
+	sweepPause     = time.Second           // pause between batches
 	sweepPauseBusy = 10 * time.Millisecond // pause after a batch with many expired records
 )
 
@@ -50,7 +50,7 @@ func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 	// Find the expired leases in a read-only transaction, which doesn't hold up requests.
 	now := s.clock.read()
 	var expired [][]byte
-	var last lockcore.Lease // of the ended leases that can't be deleted yet, the one that ended last
+	var last lockcore.Lease // the most recently ended lease that can't be deleted yet
 	err = s.view(func(tx *bbolt.Tx) error {
 		c := tx.Bucket(leasesBucket).Cursor()
 		k, v := c.Seek(position)
@@ -74,12 +74,12 @@ func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 		return next, 0, err
 	}
 
-	// Delete them. Even with nothing to delete, commit if a lease has ended since the file last recorded the time.
+	// Delete them. Even if there are none, commit if a lease has ended since the last saved timestamp.
 	return next, len(expired), s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		leases := tx.Bucket(leasesBucket)
 		for _, k := range expired {
 			if lease, err := decodeLease(leases.Get(k)); err != nil || !lease.Purgeable(now) {
-				continue // the lock has been acquired since, or its record is damaged
+				continue // the lock was reacquired in the meantime, or its record is corrupt
 			}
 			if err := leases.Delete(k); err != nil {
 				return true, err

@@ -1,4 +1,4 @@
-// Package liststest checks an implementation of lists.Storage.
+// Package liststest provides conformance tests for implementations of lists.Storage.
 package liststest
 
 import (
@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// Run checks a Storage. It first removes the rows that an earlier Run may have left there.
+// Run runs the conformance tests against s. It first removes rows left over from an earlier run.
 func Run(t *testing.T, s lists.Storage) {
 	for _, list := range []string{"limited", "counted"} {
 		left, err := s.Rows(t.Context(), list, "")

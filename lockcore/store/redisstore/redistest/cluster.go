@@ -16,15 +16,14 @@ import (
 
 const slots = 16384
 
-// Cluster has three primaries with a third of the slots each.
+// Cluster is a Redis cluster of three primaries, each with a third of the slots.
 type Cluster struct {
 	Nodes    []*Server
 	Replicas []*Server
 	Proxies  []*Proxy // a proxy in front of each node; nil unless StartClusterBehindProxies made the cluster
 }
 
-// StartCluster starts a cluster and waits until it's ready. args are more redis-server
-// options for every node.
+// StartCluster starts a cluster and waits until it's ready. args are extra redis-server options for every node.
 func StartCluster(t testing.TB, args ...string) *Cluster {
 	t.Helper()
 	c := &Cluster{}
@@ -35,8 +34,7 @@ func StartCluster(t testing.TB, args ...string) *Cluster {
 	return c
 }
 
-// StartClusterBehindProxies is StartCluster with a proxy in front of each node. Clients
-// only learn the addresses of the proxies.
+// StartClusterBehindProxies is like StartCluster, but puts a proxy in front of each node. Clients see only the proxy addresses.
 func StartClusterBehindProxies(t testing.TB, args ...string) *Cluster {
 	t.Helper()
 	c := &Cluster{}
@@ -96,8 +94,8 @@ func meet(ctx context.Context, client *redis.Client, other *Server) error {
 	return client.Do(ctx, "cluster", "meet", host, port, bus(other.Addr)).Err()
 }
 
-// WaitUntilItServes waits until every node is ready and knows the roles of all others.
-// Before that, nodes don't serve or don't vote.
+// WaitUntilItServes waits until every node is ready and knows the roles of all the others. Until then, nodes may not
+// serve requests or vote in failovers.
 func (c *Cluster) WaitUntilItServes(t testing.TB) {
 	t.Helper()
 	for _, node := range slices.Concat(c.Nodes, c.Replicas) {
@@ -174,8 +172,8 @@ type Move struct {
 	from, to *Server
 }
 
-// BeginMove starts to migrate a slot. Existing keys stay where they are, new keys are
-// created at the new primary, and commands that need keys of both are rejected.
+// BeginMove starts migrating a slot. Existing keys stay where they are, new keys are created on the new primary, and
+// commands that need keys from both are rejected.
 func (c *Cluster) BeginMove(t testing.TB, slot int, from, to *Server) *Move {
 	t.Helper()
 	m := &Move{cluster: c, slot: slot, from: from, to: to}
@@ -206,7 +204,7 @@ func (m *Move) Some(t testing.TB, n int) int {
 // End moves the remaining keys and assigns the slot to the new primary.
 func (m *Move) End(t testing.TB) {
 	t.Helper()
-	for left := 1; left > 0; { // this ends, because new keys are created at the other primary
+	for left := 1; left > 0; { // terminates, because new keys are created on the new primary
 		left = m.Some(t, 100)
 	}
 	for _, node := range append([]*Server{m.to, m.from}, m.cluster.Nodes...) {
@@ -222,7 +220,7 @@ func (m *Move) set(t testing.TB, at *Server, state string, other *Server) {
 	}
 }
 
-// NodeOf returns the index of the primary that had the slot at the start.
+// NodeOf returns the index of the primary that initially owned the slot.
 func (c *Cluster) NodeOf(slot int) int {
 	for i := range c.Nodes {
 		if slot < (i+1)*slots/len(c.Nodes) {

@@ -7,9 +7,9 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// MasterName is what the sentinels call the primary.
+// MasterName is the name under which the sentinels monitor the primary.
 //
-// Deprecated: It's in the URL of the sentinels.
+// Deprecated: [Sentinels.URL] already includes it.
 const MasterName = masterName
 
 // Slots is the number of slots in a cluster.

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// Proxy forwards connections to a server. It can cut them, and delay replies.
+// Proxy forwards connections to a server. It can cut connections and delay replies.
 type Proxy struct {
 	Addr     string
 	upstream atomic.Pointer[string]
@@ -27,7 +27,7 @@ type Proxy struct {
 	conns    []net.Conn
 }
 
-// fault affects the first data that contains word.
+// fault is a one-time failure, triggered by the first read that contains word.
 type fault struct {
 	word  []byte
 	delay time.Duration // 0: drop the data and close the connection
@@ -64,7 +64,7 @@ func (p *Proxy) Stop() {
 func (p *Proxy) Resume(t testing.TB) {
 	t.Helper()
 
-	// While another test starts a program, the new process has a copy of the closed listener, and keeps its port.
+	// Retry, because a process that another test is forking can briefly inherit the closed listener and hold its port.
 	var listener net.Listener
 	var err error
 	testkit.Await(false, func() bool {
@@ -81,8 +81,8 @@ func (p *Proxy) Resume(t testing.TB) {
 	go p.accept(listener)
 }
 
-// MoveTo leads new connections to another server. Open connections stop responding, as they do when an address moves to
-// another machine.
+// MoveTo directs new connections to another server. Existing connections stop responding, as they would if the address
+// moved to another machine.
 func (p *Proxy) MoveTo(upstream string) { p.upstream.Store(&upstream) }
 
 // CutReply drops the next reply that contains word and closes its connection. Other

@@ -17,7 +17,7 @@ const masterName = "locks"
 
 // Sentinels is a primary with one replica and three sentinels, with a quorum of two.
 type Sentinels struct {
-	Primary, Replica *Server   // roles at the start
+	Primary, Replica *Server   // initial roles
 	Watch            []*Server // the sentinels
 }
 
@@ -44,7 +44,7 @@ func StartSentinels(t testing.TB) *Sentinels {
 		watch.until(t, "can fail over", canFailOver)
 	}
 
-	// This comes last, because a busy machine could otherwise cause a failover while the servers start.
+	// Shorten the timeout last, or a busy machine could trigger a failover while the servers are starting.
 	for _, watch := range s.Watch {
 		watch.until(t, "fails over quickly", func(ctx context.Context, client *redis.Client) error {
 			return client.Do(ctx, "sentinel", "set", masterName, "down-after-milliseconds", 500).Err()
@@ -53,7 +53,7 @@ func StartSentinels(t testing.TB) *Sentinels {
 	return s
 }
 
-// config lists all servers, because discovery would take seconds.
+// config returns one sentinel's configuration. It lists all servers up front, because discovery would take seconds.
 func (s *Sentinels) config(addrs []string, self int) string {
 	address := func(addr string) string { return strings.ReplaceAll(addr, ":", " ") }
 	id := func(i int) string { return strings.Repeat(fmt.Sprint(i+1), 40) }

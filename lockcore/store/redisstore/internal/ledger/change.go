@@ -36,21 +36,21 @@ func Release(lock store.LockID, ended *lockcore.Result) Change {
 	return Change{lock, Version{Fence: ended.FencingToken, Expires: ended.ExpiresAt.UnixMilli()}}
 }
 
-// entry is the last version of a lock's record, as far as this gateway knows.
+// entry is the latest version of a lock's record known to this gateway.
 type entry struct {
 	Version
 	earlier int64 // latest expiry of the lock's other versions, which another gateway may remember
-	epoch   int64 // epoch in which the primary last had this version; the constant lost if it may not have it any more
-	at      int64 // when the primary got this version, in microseconds; 0 if that was before the epoch
-	shared  bool  // another gateway has granted or renewed a lease of the lock, as far as this one can tell
+	epoch   int64 // last epoch in which the primary is known to have had this version, or the constant lost
+	at      int64 // when the primary stored this version, in microseconds; 0 if before the epoch began
+	shared  bool  // another gateway appears to have granted or renewed a lease on this lock
 }
 
-// lost is the epoch of a version that the primary may have lost. No real epoch has this id.
+// lost is a sentinel epoch for versions that the primary may have lost. No real epoch has this ID.
 const lost = 0
 
-// follows reports whether e is a later version than old. That has to be checked, because replies don't arrive in order.
-// A higher fencing token wins. With the same token, a release wins, and otherwise the later write or the later expiry.
-// So unlike merge.lua, it allows for a renewal that has shortened a lease.
+// follows reports whether e is newer than old, which matters because replies can arrive out of order. The higher
+// fencing token wins. For equal tokens, a release wins; otherwise e wins if it was written later or expires later.
+// Unlike merge.lua, this allows for a renewal that shortened the lease.
 func (e *entry) follows(old *entry) bool {
 	switch {
 	case e.Fence > old.Fence:
@@ -61,8 +61,8 @@ func (e *entry) follows(old *entry) bool {
 	return e.IsRelease() || e.at >= old.at || e.Expires > old.Expires
 }
 
-// skipsVersions reports whether the lease of e has had a version after old, which another gateway must have made. It
-// misses a renewal between two renewals at this gateway.
+// skipsVersions reports whether e's lease had an intermediate version between old and e, which must have come from
+// another gateway. It can't detect a remote renewal between two local ones.
 func (e *entry) skipsVersions(old *entry) bool {
 	if e.IsRelease() {
 		return e.Fence != old.Fence || e.Expires != old.Expires
@@ -71,13 +71,13 @@ func (e *entry) skipsVersions(old *entry) bool {
 	return e.Fence != old.Fence && !isGrant
 }
 
-// isLease reports whether the entry keeps its lock taken at now, in microseconds.
+// isLease reports whether e is a lease that still holds its lock. now is in microseconds.
 func (e *entry) isLease(now int64) bool { return !e.IsRelease() && !hasEnded(e.Expires, now) }
 
-// isOver reports whether all versions would have ended by now, so that no gateway can put one back.
+// isOver reports whether every version would have ended by now, in which case no gateway can restore one.
 func (e *entry) isOver(now int64) bool { return hasEnded(max(e.Expires, e.earlier), now) }
 
-// toRestore returns what a primary in a new epoch has to get, if anything.
+// toRestore returns the version, if any, that must be sent to a primary that has entered a new epoch.
 func (e *entry) toRestore(now int64) (v Version, needed bool) {
 	switch {
 	case e.IsRelease():
@@ -86,8 +86,8 @@ func (e *entry) toRestore(now int64) (v Version, needed bool) {
 		return e.Version, true
 	}
 
-	// The primary hasn't lost this lease, or it has expired. Put back only the release of the earlier leases, which
-	// have certainly ended. This lease may have been renewed at another gateway.
+	// This lease either survived or has expired. Restore only the release of earlier leases, which have definitely
+	// ended. Don't release this one, because another gateway may have renewed it.
 	return Version{Fence: e.Fence - 1, Expires: e.earlier}, !hasEnded(e.earlier, now)
 }
 

@@ -14,12 +14,11 @@ import (
 )
 
 const (
-	evictionSample = 16         // number of entries from which leastNeeded picks one
-	sweepInterval  = 10_000_000 // time between two sweeps, in microseconds
+	evictionSample = 16         // number of entries that leastNeeded samples
+	sweepInterval  = 10_000_000 // time between sweeps, in microseconds
 )
 
-// Ledger has the last version of each lock that a gateway has acknowledged, until the lease would end. It's
-// safe for concurrent use.
+// Ledger keeps the latest acknowledged version of each lock until its lease would have ended. It's safe for concurrent use.
 type Ledger struct {
 	limit     int
 	primaryOf func(project uuid.UUID) string
@@ -27,18 +26,18 @@ type Ledger struct {
 
 	mu        sync.Mutex
 	entries   map[store.LockID]*entry
-	holders   [4096]string // recent names of holders, by their hash; see share
+	holders   [4096]string // recent holder names, indexed by hash; see intern
 	writes    uint64       // see Stats.Writes
 	forgotten uint64       // see Stats.Forgotten
 	sweptAt   int64        // time of the last sweep, in microseconds
 
 	reviews Generation                  // number of reviews so far
 	latest  map[string]review           // the last review of each primary
-	due     map[store.LockID]Generation // the locks that may have to be put back, each with the review that found it
+	due     map[store.LockID]Generation // locks that may need restoring, and the review that flagged each
 }
 
-// New returns a ledger for up to limit locks. primaryOf names the primary that has a project now. The ledger
-// calls it while it's locked.
+// New returns a ledger that tracks up to limit locks. primaryOf returns the primary that currently owns a project. It
+// is called with the ledger's mutex held.
 func New(limit int, primaryOf func(project uuid.UUID) string) *Ledger {
 	return &Ledger{
 		limit: limit, primaryOf: primaryOf, seed: maphash.MakeSeed(),
@@ -46,7 +45,8 @@ func New(limit int, primaryOf func(project uuid.UUID) string) *Ledger {
 	}
 }
 
-// Generation is the number of reviews at some moment. Read before a command is sent, it shows which reviews came later.
+// Generation counts calls to [Ledger.Review]. Reading it before sending a command makes it possible to tell which
+// reviews happened afterward.
 type Generation uint64
 
 // Generation returns the generation for commands that are about to be sent.
@@ -56,15 +56,16 @@ func (l *Ledger) Generation() Generation {
 	return l.reviews
 }
 
-// Origin says when a primary ran a command.
+// Origin describes when a primary ran a command.
 type Origin struct {
 	Generation Generation // the generation just before the command was sent
 	Epoch      int64      // epoch in which the command ran
 	At         int64      // time in microseconds on the primary's clock
 }
 
-// Acknowledge remembers the changes that one command has made. If the reply came after the review that should have put
-// them back, it remembers none and reports false. The client must then not be told of these changes.
+// Acknowledge records the changes made by one command. If the reply arrived too late for the review that should have
+// restored them, Acknowledge records nothing and returns false. In that case, the changes must not be reported to the
+// client.
 func (l *Ledger) Acknowledge(r Origin, changes ...Change) bool {
 	// Hold the mutex for both steps, so that a change is either refused as late, or seen by the next review.
 	l.mu.Lock()
@@ -82,8 +83,8 @@ func (l *Ledger) Acknowledge(r Origin, changes ...Change) bool {
 	return true
 }
 
-// NoteRemoteRelease remembers a release that another gateway has acknowledged. It never evicts a lease for that, because every
-// gateway hears of these releases, however many there are.
+// NoteRemoteRelease records a release that another gateway acknowledged. It never evicts a lease to make room, because
+// these releases are broadcast to every gateway and their number is unbounded.
 func (l *Ledger) NoteRemoteRelease(release Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -98,8 +99,8 @@ func (l *Ledger) NoteRemoteRelease(release Change) {
 	l.add(release.Lock, entry{Version: release.Version})
 }
 
-// add remembers a version of a lock, unless it already has a later one. It copies the strings, because they are parts
-// of a request or a reply.
+// add records a version of a lock unless the ledger already has a newer one. It copies the strings, because they point
+// into a request or reply.
 func (l *Ledger) add(lock store.LockID, e entry) {
 	l.writes++
 	old := l.entries[lock]
@@ -117,8 +118,8 @@ func (l *Ledger) add(lock store.LockID, e entry) {
 		return
 	}
 
-	// A late reply can win by its expiry. It then stands for the later write too, or a shorter version from between
-	// the two could replace it, or count as intact.
+	// An out-of-order reply can win because it expires later. Keep the later write time in that case. Otherwise a
+	// shorter lease written between the two could replace this entry or be considered intact.
 	if e.Fence == old.Fence && e.epoch == old.epoch {
 		e.at = max(e.at, old.at)
 	}
@@ -129,8 +130,8 @@ func (l *Ledger) add(lock store.LockID, e entry) {
 	*old = e
 }
 
-// intern returns a copy of a holder's name. The leases of one holder usually get the same copy. Package unique would
-// guarantee that, but it costs more than it saves if each lease has a different holder.
+// intern returns a copy of a holder name, usually the same copy for all of that holder's leases. Package unique would
+// guarantee sharing, but costs more than it saves when every lease has a different holder.
 func (l *Ledger) intern(holder string) string {
 	recent := &l.holders[maphash.String(l.seed, holder)%uint64(len(l.holders))]
 	if *recent != holder {
@@ -147,9 +148,9 @@ func (l *Ledger) evict(now int64) {
 	}
 }
 
-// leastNeeded picks one of a few random entries. It prefers a release or a lease that has ended, because forgetting a
-// release at worst keeps a lock taken for too long. Otherwise it picks the oldest lease, which has most likely been
-// renewed or released at another gateway.
+// leastNeeded picks an entry to evict from a small random sample. It prefers a release or an ended lease, because
+// forgetting a release at worst keeps a lock held for too long. Otherwise it picks the oldest lease, which is the most
+// likely to have been renewed or released through another gateway.
 func (l *Ledger) leastNeeded(now int64) (_ store.LockID, isLease bool) {
 	sample := make([]store.LockID, 0, evictionSample)
 	for lock, e := range l.entries {
@@ -164,7 +165,7 @@ func (l *Ledger) leastNeeded(now int64) (_ store.LockID, isLease bool) {
 	return slices.MinFunc(sample, func(a, b store.LockID) int { return cmp.Compare(l.entries[a].at, l.entries[b].at) }), true
 }
 
-// Sweep drops the entries whose leases have all ended at now, in microseconds. It does nothing if it has run recently.
+// Sweep drops the entries whose leases have all ended. now is in microseconds. Sweep does nothing if it ran recently.
 func (l *Ledger) Sweep(now int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -176,9 +177,9 @@ func (l *Ledger) Sweep(now int64) {
 
 // Stats describes a ledger.
 type Stats struct {
-	Size      int    // number of locks that are remembered
-	Writes    uint64 // a count that rises whenever the ledger learns that a primary has stored a change
-	Forgotten uint64 // leases that were dropped because of the limit
+	Size      int    // number of locks tracked
+	Writes    uint64 // incremented whenever the ledger learns that a primary stored a change
+	Forgotten uint64 // leases evicted because the ledger was full
 }
 
 // Stats returns the current counts.

@@ -2,11 +2,11 @@ package ledger
 
 import "github.com/google/uuid"
 
-// Epoch is a period in which a primary has lost nothing.
+// Epoch is a period during which a primary lost no data.
 type Epoch struct {
 	ID int64
-	// Intact maps each known earlier epoch that the primary's data stems from to a time in microseconds. The primary
-	// still has all changes that were made in that epoch before that time.
+	// Intact maps each known ancestor epoch to a cutoff time in microseconds. The primary still has every change made
+	// in that epoch before the cutoff.
 	Intact map[int64]int64
 }
 
@@ -15,8 +15,8 @@ type review struct {
 	generation Generation // the generation that began with this review
 }
 
-// Review notes that a primary is in a new epoch, and may have lost data before it. It reports whether any lease has to
-// be put back at now, in microseconds.
+// Review records that a primary has entered a new epoch and may have lost earlier data. It reports whether any lease
+// needs to be restored. now is in microseconds.
 func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -29,8 +29,8 @@ func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) 
 			continue
 		}
 
-		// Each lock from an earlier epoch becomes due, and toPutBack later decides what it needs. If the primary got
-		// the entry while its data was intact, the entry carries over into the new epoch. Otherwise it may be lost.
+		// Mark every lock from an earlier epoch as due; toRestore decides later what to send. An entry written before
+		// the Intact cutoff carries over into the new epoch. Any other entry may have been lost.
 		l.due[lock] = l.reviews
 		if e.at < epoch.Intact[e.epoch] {
 			e.epoch = epoch.ID
@@ -46,9 +46,9 @@ func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) 
 	return anyLease
 }
 
-// isLate reports whether the epoch in which a command ran has ended. It's not enough that the project's primary has a
-// different epoch, because the project may just have moved there. That epoch must also follow the command's, or have
-// been reviewed after the command was sent.
+// isLate reports whether the epoch in which a command ran has ended. A different epoch on the project's primary doesn't
+// prove this, because the project may have just moved to that primary. The primary's epoch must also descend from the
+// command's, or have been reviewed after the command was sent.
 func (l *Ledger) isLate(project uuid.UUID, r Origin) bool {
 	last := l.latest[l.primaryOf(project)]
 	_, isSuccessor := last.Intact[r.Epoch]
@@ -63,19 +63,19 @@ func (l *Ledger) Retire(primary string) {
 	delete(l.latest, primary)
 }
 
-// DueChange is a change that has to be put back.
+// DueChange is a change that needs to be restored.
 type DueChange struct {
 	Change
-	entry  entry // the entry that the change was made from
+	entry  entry // snapshot of the entry that the change came from
 	review Generation
 }
 
-// IsShared reports whether another gateway is known to remember a lease of the lock. It's only a hint: false doesn't
-// rule that out.
+// IsShared reports whether another gateway is known to have a lease on this lock in its ledger. It's only a hint, and
+// false negatives are possible.
 func (d *DueChange) IsShared() bool { return d.entry.shared }
 
-// Due returns what has to be put back at a primary at now, in microseconds. It returns each change
-// again until Restored has been called with it.
+// Due returns the changes that need to be restored on a primary. now is in microseconds. Due keeps returning a change
+// until it is passed to Restored.
 func (l *Ledger) Due(primary string, now int64) (all []DueChange) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -95,8 +95,8 @@ func (l *Ledger) Due(primary string, now int64) (all []DueChange) {
 	return all
 }
 
-// Restored notes that a primary got some changes in an epoch, at a time in microseconds. A lock that has changed or was
-// reviewed meanwhile stays due.
+// Restored records that a primary stored the changes in the given epoch, at the given time in microseconds. A lock that
+// was changed or reviewed in the meantime remains due.
 func (l *Ledger) Restored(changes []DueChange, epoch, at int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -5,29 +5,31 @@ import (
 	"hash/maphash"
 )
 
-// A cursor is valid only on its own server, because each server keeps names in a random order of its own. After a failover
-// or the move of a slot, the new server accepts the old cursor without an error. It then skips some names, and repeats about
-// as many. So repeated names reveal the change. One server repeats only a few, and only when its table shrinks.
+// A scan cursor is valid only on the server that issued it, because each server orders names differently. After a
+// failover or slot migration, the new server silently accepts the old cursor, skips some names, and repeats about as
+// many. Duplicates therefore reveal that the server changed. A single server returns only a few duplicates, and only
+// when its hash table shrinks.
 //
-// The other signs are less reliable: services hide INFO, their proxies keep connections open through a failover, and new
-// fields distort a comparison with HLEN. This one can miss a change that skips only a handful of names.
+// This check can miss a change that skips only a handful of names, but the alternatives are less reliable: managed
+// services hide INFO, their proxies keep connections open across a failover, and new fields skew a comparison with
+// HLEN.
 
 const (
 	maxPasses = 3
 
-	// Redis allows any scan to repeat names. So after the first pass, one repeat among this many names is harmless.
+	// Any Redis scan may return duplicates, so passes after the first tolerate one duplicate per this many names.
 	namesPerHarmlessRepeat = 100
 )
 
-// ErrServersAlternate means that no pass of a scan is known to be complete.
+// ErrServersAlternate means that the server appeared to change during every pass of a scan, so the results may be incomplete.
 var ErrServersAlternate = errors.New("the pages of a scan keep coming from different Redis servers: " +
 	"try again after the failover, and check that the address leads only to the primary")
 
 // PageReader reads and handles the page at a cursor. It calls found with each key or field, and returns the next cursor.
 type PageReader func(cursor uint64, found func(name string)) (next uint64, err error)
 
-// ScanPages reads all pages of a SCAN or HSCAN, and reads them again if the server may have changed in between. So
-// handling a name twice has to be harmless.
+// ScanPages reads all pages of a SCAN or HSCAN and starts over if the server may have changed partway through. read
+// must therefore tolerate seeing a name more than once.
 func ScanPages(read PageReader) error {
 	for pass := range maxPasses {
 		names, repeats, err := scanOnce(read)
@@ -39,7 +41,7 @@ func ScanPages(read PageReader) error {
 	return ErrServersAlternate
 }
 
-// scanOnce reads all pages. It returns how many names they had, and how many of those had come before.
+// scanOnce makes one pass over all pages. It returns the total number of names and the number of duplicates.
 func scanOnce(read PageReader) (names, repeats int, err error) {
 	seed := maphash.MakeSeed()
 	seen := map[uint64]bool{} // hashes take less memory than names

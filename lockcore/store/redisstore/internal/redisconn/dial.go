@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
-// dialer returns a dial function that stops when its context is done. The one of go-redis doesn't stop if it uses TLS.
+// dialer returns a dial function that honors context cancellation, which the go-redis default doesn't do with TLS.
 func dialer(secure *tls.Config, timeout time.Duration) func(context.Context, string, string) (net.Conn, error) {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -20,8 +20,8 @@ func dialer(secure *tls.Config, timeout time.Duration) func(context.Context, str
 			return nil, err
 		}
 
-		// After a timeout, closing the connection must discard a command that is still unsent. Otherwise the system
-		// might deliver it after a retry has succeeded and the client has released the lock.
+		// Closing the connection after a timeout must discard any unsent command. Otherwise the kernel might deliver it
+		// after a retry has succeeded and the client has released the lock.
 		socket.ResetOnClose(c)
 
 		if secure != nil {
@@ -31,8 +31,9 @@ func dialer(secure *tls.Config, timeout time.Duration) func(context.Context, str
 	}
 }
 
-// plainConn is a connection without TLS. go-redis checks a connection before each use, with a system call that wakes
-// Go's monitor thread. So plainConn looks first, in a cheaper way, and shows the socket only if there is something to find.
+// plainConn is a connection without TLS. go-redis checks a connection before each use with a system call that wakes the
+// Go runtime's sysmon thread. To avoid that, plainConn does a cheaper check first and exposes the socket only if it is
+// readable.
 type plainConn struct{ net.Conn }
 
 func (c plainConn) SyscallConn() (syscall.RawConn, error) {

@@ -15,9 +15,10 @@ var (
 	errNoConnection = errors.New("the server has closed the connection, or another connection to it has timed out")
 )
 
-// precheck is a hook for Windows, where go-redis doesn't check an idle connection before it uses it. Each closed
-// connection would cost a request there, and each silent one a timeout, so that a gateway could miss the pause of a
-// recovery. With this hook, such a connection refuses a command before it's written, and the command takes the next one.
+// precheck is a hook for Windows, where go-redis doesn't check idle connections before using them. Without it, each
+// closed connection would fail a request and each unresponsive one would cost a timeout, so the gateway could miss the
+// recovery pause. With it, a bad connection fails before anything is written, and the command is retried on the next
+// connection.
 type precheck struct{ poolSize int }
 
 func (p precheck) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
@@ -32,7 +33,7 @@ func (p precheck) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Proc
 	}
 }
 
-// skipUnusable calls send until a connection takes the commands. go-redis drops each one that refuses them.
+// skipUnusable retries send until it gets a usable connection. go-redis discards each connection that fails.
 func (p precheck) skipUnusable(send func() error, commands ...redis.Cmder) error {
 	for range p.poolSize + 1 {
 		if err := send(); !errors.Is(err, errUnsent) {
@@ -41,8 +42,8 @@ func (p precheck) skipUnusable(send func() error, commands ...redis.Cmder) error
 		setErrors(commands, nil)
 	}
 
-	// The commands that set up a connection come through this hook too. Their error must not be errUnsent: a cluster's
-	// client repeats a pipeline after a failed setup, so if this hook did too, the pipeline would run twice.
+	// Don't return errUnsent, because connection setup commands also pass through this hook. The cluster client already
+	// retries a pipeline after a failed setup, and if this hook retried as well, the pipeline would run twice.
 	setErrors(commands, errNoConnection)
 	return errNoConnection
 }
@@ -63,17 +64,17 @@ func (precheck) DialHook(next redis.DialHook) redis.DialHook {
 	}
 }
 
-// precheckedConn checks itself before each use. It isn't a syscall.Conn, so go-redis treats it alike on all systems,
-// and it can be tested on Linux.
+// precheckedConn checks the connection before each use. It doesn't implement syscall.Conn, so go-redis treats it the
+// same on every platform and it can be tested on Linux.
 type precheckedConn struct {
 	net.Conn
 	raw     syscall.Conn
 	wasUsed bool
 }
 
-// SetWriteDeadline is what go-redis calls before it encodes a command or a pipeline.
+// SetWriteDeadline performs the check, since go-redis calls it just before encoding a command or pipeline.
 func (c *precheckedConn) SetWriteDeadline(deadline time.Time) error {
-	// A new connection isn't checked, because the server may have sent its reason for a refusal.
+	// Don't check a new connection: any pending data may be the server's reason for refusing it.
 	if c.wasUsed {
 		if raw, err := c.raw.SyscallConn(); err != nil || raw != (opaqueConn{}) {
 			return errUnsent

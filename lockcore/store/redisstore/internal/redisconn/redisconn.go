@@ -1,11 +1,10 @@
-// Package redisconn connects to Redis, for the lock store and for the records. [ScanPages] reads a scan that a failover
-// may interrupt.
+// Package redisconn creates the Redis clients for the lock store and package redisrecords. It also provides
+// [ScanPages], for scans that a failover may interrupt.
 //
-// No call outlives the deadline of its context, and the client for a single server or for sentinels never repeats a command.
+// No call outlives its context's deadline, and the single-server and sentinel clients never retry a command.
 //
-// A cluster's client does repeat one after a lost reply, unless the command's NoRetry forbids that, as it does for the
-// decisions about locks and quotas. The scripts for usage, the lists and the history are safe to repeat, and every further
-// script has to be.
+// The cluster client does retry after a lost reply, unless the command opts out with NoRetry, as lock and quota
+// decisions do. The usage, list and history scripts are safe to retry, and any new script must be too.
 package redisconn
 
 import (
@@ -20,21 +19,21 @@ import (
 	"github.com/redis/go-redis/v9/maintnotifications"
 )
 
-// Config says how to reach Redis.
+// Config specifies how to connect to Redis.
 type Config struct {
 	URL      string
-	Mode     string        // single, sentinel or cluster; empty means single
+	Mode     string        // single, sentinel or cluster; if empty, cluster when the URL has addr options, else single
 	TLS      *tls.Config   // settings for a rediss:// URL; nil trusts the system's certificate authorities
 	Timeout  time.Duration // time limit for one round trip
 	PoolSize int           // connections to each node
-	Logger   *slog.Logger  // gets a warning about options that have no effect; may be nil
+	Logger   *slog.Logger  // used to warn about ignored options; may be nil
 
-	// Timeouts may be shared by the clients of one server, so that a timeout drops the idle connections of all. It may be
-	// nil, and a cluster ignores it.
+	// Timeouts is an optional timeout counter. If clients of the same server share it, a timeout in one client drops
+	// the idle connections of all of them. It is ignored in cluster mode.
 	Timeouts *atomic.Uint64
 }
 
-// Open returns a client. It doesn't connect, so the server may still be down. Errors never quote the URL.
+// Open returns a client without connecting, so it succeeds even if the server is down. Errors never include the URL.
 func Open(c Config) (redis.UniversalClient, error) { return openOn(runtime.GOOS, c) }
 
 func openOn(system string, c Config) (redis.UniversalClient, error) {
@@ -53,8 +52,8 @@ func openOn(system string, c Config) (redis.UniversalClient, error) {
 	o.Dialer = dialer(secure, c.Timeout)
 	o.TLSConfig = nil
 
-	// Within one dial, go-redis asks a frozen sentinel twice, and only then the others. With a shorter timeout, it
-	// would never get past the frozen one.
+	// Within a single dial, go-redis tries an unresponsive sentinel twice before moving on. With a shorter timeout, it
+	// would never reach the others.
 	o.DialTimeout = 4 * c.Timeout
 	o.DialerRetries = 1
 	o.ReadTimeout = c.Timeout
@@ -65,7 +64,7 @@ func openOn(system string, c Config) (redis.UniversalClient, error) {
 	o.PoolSize = c.PoolSize
 	o.PipelinePoolSize = -1         // with a separate pool for pipelines, go-redis would dial an unreachable server twice
 	o.ConnMaxIdleTime = time.Minute // firewalls silently drop idle connections
-	o.PoolFIFO = true               // so that probes keep all connections in use, and a rare request needn't open one
+	o.PoolFIFO = true               // probes then keep every connection alive, so infrequent requests don't have to dial
 	o.ReadBufferSize = redis.DefaultPipelineBufferSize
 	o.WriteBufferSize = redis.DefaultPipelineBufferSize
 
@@ -75,7 +74,7 @@ func openOn(system string, c Config) (redis.UniversalClient, error) {
 
 	addHooks := func(node redis.UniversalClient, timeouts *atomic.Uint64) {
 		if system == "windows" {
-			node.AddHook(precheck{c.PoolSize}) // before silence, so that it wraps that hook's connections
+			node.AddHook(precheck{c.PoolSize}) // added before dropIdleHook so that it wraps that hook's connections
 		}
 		node.AddHook(&dropIdleHook{timeouts})
 		node.AddHook(refusals{})

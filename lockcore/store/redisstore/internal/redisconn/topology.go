@@ -9,11 +9,11 @@ import (
 
 var errShardsUnused = errors.New("the gateway reads a cluster's topology with CLUSTER SLOTS")
 
-// slotsOnly is a hook that makes go-redis read a cluster's topology with CLUSTER SLOTS, by failing its CLUSTER SHARDS.
+// slotsOnly is a hook that fails CLUSTER SHARDS so that go-redis falls back to CLUSTER SLOTS for the cluster topology.
 //
-// The store keeps shards apart by asking which primary has a slot, and has to get an answer for a dead one too. With
-// CLUSTER SHARDS, go-redis returns an error instead. It also goes on listing a primary that a failover has replaced.
-// And the manual gives the gateway's user only the permission for CLUSTER SLOTS.
+// The store isolates shards by looking up which primary owns a slot, and the lookup must work even if that primary is
+// down. With CLUSTER SHARDS, go-redis returns an error in that case, and it keeps listing a primary that a failover has
+// replaced. In addition, the documented ACL allows only CLUSTER SLOTS.
 type slotsOnly struct{}
 
 func (slotsOnly) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
@@ -22,7 +22,7 @@ func (slotsOnly) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 			return next(ctx, command)
 		}
 
-		// If both commands fail, go-redis reports only this one's error. So it has to be the real one.
+		// If both commands fail, go-redis reports only the CLUSTER SHARDS error, so return the real failure here.
 		if err := next(ctx, redis.NewClusterSlotsCmd(ctx, "cluster", "slots")); err != nil {
 			return err
 		}

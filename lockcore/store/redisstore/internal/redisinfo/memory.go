@@ -10,10 +10,10 @@ import (
 //go:embed memory.lua
 var MemoryScript string
 
-// Memory is what INFO says about a server's memory, in bytes. A number that it doesn't show is negative.
+// Memory holds a server's memory figures from INFO, in bytes. A field is negative if the server doesn't report it.
 type Memory struct{ Limit, Used int64 }
 
-// MemoryOf reads the section Memory of a reply.
+// MemoryOf parses the Memory section of an INFO reply.
 func MemoryOf(found Reply) Memory {
 	number := func(name string) int64 {
 		n, err := strconv.ParseInt(found["Memory"][name], 10, 64)
@@ -28,15 +28,15 @@ func MemoryOf(found Reply) Memory {
 	return Memory{Limit: number("maxmemory"), Used: number("used_memory") - buffers}
 }
 
-// IsUnlimited reports whether the server says that it has no maxmemory.
+// IsUnlimited reports whether the server is known to have no maxmemory limit.
 func (m Memory) IsUnlimited() bool { return m.Limit == 0 }
 
-// IsKnown reports whether the server shows both numbers.
+// IsKnown reports whether both Limit and Used are available.
 func (m Memory) IsKnown() bool { return m.Limit >= 0 && m.Used >= 0 }
 
 // Share returns a percentage of the limit, in bytes.
 func (m Memory) Share(percent int64) int64 { return m.Limit / 100 * percent }
 
-// Spare returns how many bytes can be added until this percentage of the limit is used. It's negative if more is used
-// already.
+// Spare returns the number of bytes left before memory use reaches the given percentage of the limit. It's negative if
+// that level has been exceeded.
 func (m Memory) Spare(percent int64) int64 { return m.Share(percent) - m.Used }

@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	historyPrefix = "{audit}:" // start of all keys of the history, which history.lua describes
+	historyPrefix = "{audit}:" // prefix of all history keys; see history.lua
 	segmentsKey   = historyPrefix + "segments"
-	notesKey      = historyPrefix + "notes" // key of the hash with the notes
+	notesKey      = historyPrefix + "notes" // hash that holds the notes
 
-	recordOverhead = 130 // bytes that Redis needs for a member of a sorted set
+	recordOverhead = 130 // bytes of overhead per sorted set member
 	recordKeySize  = 8
-	recordsPerCall = 256 // records that one script adds; few, because lock requests wait while it runs
-	mergesPerCall  = 32  // keys that one script merges; few, because lock requests wait while it runs
+	recordsPerCall = 256 // records added per script call; small, because scripts block lock requests
+	mergesPerCall  = 32  // keys merged per script call; small for the same reason
 )
 
 var (
@@ -34,9 +34,9 @@ var (
 	removeSegment      = redis.NewScript(`redis.call('UNLINK', KEYS[2]) return redis.call('HDEL', KEYS[1], ARGV[1])`)
 )
 
-// readHash reads a hash. After an error, it also reloads a cluster's topology, because go-redis by itself would take up
-// to a minute to find the new primary after a failover. Doing that here is enough, because every operation of the
-// history starts by reading a hash.
+// readHash reads a hash. On error, it also reloads the cluster topology, because go-redis would otherwise take up to a
+// minute to find the new primary after a failover. Reloading here is enough, since every history operation starts by
+// reading a hash.
 func (s Storage) readHash(ctx context.Context, key string) (map[string]string, error) {
 	fields, err := s.client.HGetAll(ctx, key).Result()
 	if cluster, ok := s.client.(*redis.ClusterClient); ok && err != nil {
@@ -53,15 +53,15 @@ func (s Storage) Segments(ctx context.Context) ([]history.Segment, error) {
 	for name, value := range fields {
 		var numbers [3]int64
 		for i, digits := range strings.SplitN(value, " ", len(numbers)) {
-			numbers[i], _ = strconv.ParseInt(digits, 10, 64) // a damaged segment looks old, and is removed
+			numbers[i], _ = strconv.ParseInt(digits, 10, 64) // a corrupt segment looks old and gets removed
 		}
 		segments = append(segments, history.Segment{Name: name, First: numbers[0], Last: numbers[1], Size: numbers[2]})
 	}
 	return segments, err
 }
 
-// Add implements history.Storage. A segment is a sorted set. A record's key is its score, and its member is that key in
-// 8 bytes, followed by the value.
+// Add implements history.Storage. Each segment is a sorted set in which the score is a record's key and the member is
+// the 8-byte key followed by the value.
 func (s Storage) Add(ctx context.Context, segment history.Segment, records []history.Record) error {
 	for part := range slices.Chunk(records, recordsPerCall) {
 		args := append(make([]any, 0, 4+2*len(part)), segment.Name, segment.First, segment.Last, history.SizeOf(part, recordOverhead))
@@ -87,7 +87,7 @@ func (s Storage) Read(ctx context.Context, addresses []history.Address) ([][]byt
 		return nil, err
 	}
 
-	// Join the values of each address, without the key that each member starts with.
+	// Concatenate the values for each address, stripping the key prefix from each member.
 	values := make([][]byte, len(addresses))
 	for i, reply := range replies {
 		for _, member := range reply.Val() {

@@ -10,10 +10,9 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// listsPrefix is the start of the keys that lists_swap.lua describes. The first pair of braces puts a key on the same
-// server as the history, so that one check of that server's memory covers both. The second pair keeps the key from
-// matching {audit}:*, the pattern with which operators erase the history. The key still matches ~{*}:*, the pattern of
-// the documented Redis user.
+// listsPrefix is the prefix of the keys described in lists_swap.lua. The {audit} hash tag puts them on the same node as
+// the history, so that one memory check covers both. The {lists} part keeps them from matching {audit}:*, the pattern
+// that operators use to erase the history. They still match ~{*}:*, the key pattern in the documented ACL.
 const listsPrefix = "{audit}{lists}:"
 
 var (

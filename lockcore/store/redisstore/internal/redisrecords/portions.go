@@ -10,19 +10,19 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )
 
-// Lock requests wait while Redis runs a command, so background work is sent in small portions. With a remote Redis, one
-// portion for each round trip would never catch up. This file decides how much a round trip carries.
+// Lock requests wait while Redis runs a command, so background work is split into small pieces. With a remote Redis,
+// sending one piece per round trip would never keep up. This file determines how much to send per round trip.
 
 const (
-	remoteRoundTrip = 5 * time.Millisecond // round trip time from which Redis counts as remote
+	remoteRoundTrip = 5 * time.Millisecond // minimum round-trip time at which Redis is considered remote
 
 	fieldsPerScan       = 1000
 	fieldsPerRemoteScan = 5000
 	slowPage            = 300 * time.Millisecond // if a page takes this long, a larger one could time out
 )
 
-// runsPerTrip returns how many runs of a script to pipeline, given how long a single run has taken with its round trip.
-// A run takes Redis up to about a millisecond, so Redis stays idle for half of the time.
+// runsPerTrip returns how many script runs to pipeline, given how long a single run took including its round trip. Each
+// run takes Redis up to about a millisecond, so this leaves Redis idle half the time.
 func runsPerTrip(single time.Duration, maxRuns int) int {
 	if single < remoteRoundTrip {
 		return 1
@@ -30,7 +30,7 @@ func runsPerTrip(single time.Duration, maxRuns int) int {
 	return min(int(single/time.Millisecond), maxRuns)
 }
 
-// scanHash visits the pages of a hash, in which fields and values alternate. A field may appear more than once.
+// scanHash calls visit with each page of a hash, as alternating fields and values. A field may appear more than once.
 func scanHash(ctx context.Context, client redis.UniversalClient, key string, visit func(page []string)) error {
 	fields := int64(fieldsPerScan)
 	fastest := slowPage
@@ -47,7 +47,7 @@ func scanHash(ctx context.Context, client redis.UniversalClient, key string, vis
 		}
 		visit(page)
 
-		// A large page takes a few milliseconds even from a local Redis, which mustn't look remote because of that.
+		// Use a higher threshold here, because a large page takes a few milliseconds even from a local Redis.
 		fastest = min(fastest, took)
 		fields = fieldsPerScan
 		if fastest >= 2*remoteRoundTrip && took < slowPage {

@@ -1,8 +1,10 @@
-// Package redisrecords keeps the audit history, usage and the lists in Redis. It knows nothing about locks, but may share
-// their server. So it sends its work in small portions (portions.go), and evicts its own data when memory is short (space.go).
+// Package redisrecords stores the audit history, usage and lists in Redis. It doesn't handle locks but may share a
+// server with them, so it splits its work into small pieces (portions.go) and evicts its own data when memory runs low
+// (space.go).
 //
-// All keys start with {audit}, which puts them on one node of a cluster. history.lua, usage_add.lua and lists_swap.lua
-// describe them. Every script has to be safe to repeat, because a cluster's client resends a command after a lost reply.
+// All keys start with {audit}, which puts them on the same cluster node. They are described in history.lua,
+// usage_add.lua and lists_swap.lua. Every script must be safe to retry, because the cluster client resends a command
+// after a lost reply.
 package redisrecords
 
 import "github.com/redis/go-redis/v9"
@@ -13,7 +15,7 @@ type Storage struct {
 	evictions *evictions
 }
 
-// New returns the records on a server. It takes over the client, and Close closes it.
+// New returns a Storage that takes ownership of client. Closing the Storage closes the client.
 func New(client redis.UniversalClient) Storage {
 	return Storage{client: client, evictions: &evictions{}}
 }

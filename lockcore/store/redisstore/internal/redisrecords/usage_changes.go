@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	recordsPerRead = 200 // a reply then has at most about 300 KB
-	earlierDays    = 30  // most days of a billing month before today
+	recordsPerRead = 200 // limits a reply to about 300 KB
+	earlierDays    = 30  // maximum number of days before today in a billing month
 )
 
 var (
@@ -31,7 +31,7 @@ var _ usage.ChangeLog = usageKeys{}
 
 func changesKey(day usage.Period) string { return usagePrefix + "changes:" + day.String() }
 
-// Changes implements usage.ChangeLog. usage_log.lua describes the records, and how they prove that none is missing.
+// Changes implements usage.ChangeLog. See usage_log.lua for the record format and how gaps are detected.
 func (u usageKeys) Changes(ctx context.Context, day usage.Period, since usage.Cursor) (usage.Changes, error) {
 	totals := map[uuid.UUID]usage.Totals{}
 	for reached := since; ; {
@@ -77,8 +77,8 @@ func (u usageKeys) readRecords(ctx context.Context, day usage.Period, after int6
 	return current, reply[3:], err
 }
 
-// wrapIfLogForbidden explains a refusal by the ACL. For a command inside a script, that error isn't a NOPERM, and up to
-// Redis 7.0, it doesn't name the command.
+// wrapIfLogForbidden adds advice to ACL errors. For a command inside a script, the error has no NOPERM prefix, and in
+// Redis 7.0 and earlier it doesn't name the command.
 func wrapIfLogForbidden(err error) error {
 	text := err.Error()
 	isInScript := strings.Contains(text, "ACL failure in script") || strings.Contains(text, "The user executing the script can't")
@@ -88,8 +88,8 @@ func wrapIfLogForbidden(err error) error {
 	return fmt.Errorf("%w: allow the Redis user EXPIRE, TTL and ZREMRANGEBYRANK, or whatever ACL LOG shows: %w", usage.ErrLogForbidden, err)
 }
 
-// applyRecord puts the sums of a record into totals, and returns its id. It reports false if the record is damaged, or
-// doesn't directly follow the one with the id after.
+// applyRecord parses a record into totals and returns its ID. ok is false if the record is corrupt or its predecessor's
+// ID doesn't match the after argument.
 func applyRecord(record string, after int64, totals map[uuid.UUID]usage.Totals) (id int64, ok bool) {
 	head, lines, _ := strings.Cut(record, "\n")
 	var previous, entries, projects int64
@@ -124,7 +124,8 @@ func cutNumbers(text string, numbers ...*int64) (rest string, ok bool) {
 	return text, true
 }
 
-// dropChanges frees the memory of the log, whose readers then scan. Yesterday's log still exists just after midnight.
+// dropChanges deletes the change log to free memory, which makes readers fall back to scanning. Just after midnight, it
+// also deletes yesterday's log.
 func (u usageKeys) dropChanges(ctx context.Context) error {
 	now := time.Now()
 	return u.client.Del(ctx, changesKey(usage.Day.At(now)), changesKey(usage.Day.At(now.Add(-time.Hour)))).Err()

@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	sizeSamples = 20 // fields of a hash from which Redis works out its size
+	sizeSamples = 20 // number of fields that Redis samples to estimate a hash's size
 
-	// Above this share of maxmemory, status warns that days may be evicted. It's below fullPercent, so that the warning comes
-	// first, and stays after an eviction.
+	// Above this percentage of maxmemory, the status report warns that daily usage may be evicted. It's lower than
+	// fullPercent so that the warning appears before an eviction and remains afterward.
 	nearlyFullPercent = 90
 
-	freeingTime  = time.Second // longest wait for Redis to free the memory of deleted keys
+	freeingTime  = time.Second // maximum wait for Redis to reclaim the memory of deleted keys
 	freeingPause = 10 * time.Millisecond
 )
 
@@ -32,7 +32,7 @@ type evictionResult string
 
 const (
 	dayEvicted   evictionResult = "evicted"
-	dayGone      evictionResult = "gone"    // another gateway has deleted it
+	dayGone      evictionResult = "gone"    // another gateway already deleted it
 	dayKept      evictionResult = "kept"    // deleting it isn't necessary, or wouldn't be enough
 	stillFreeing evictionResult = "freeing" // undecided, because the used memory still includes deleted keys
 )
@@ -63,7 +63,7 @@ func (s Storage) UsageSize(ctx context.Context) (history.UsageSize, error) {
 		size.Bytes += p.Bytes
 	}
 
-	// This uses the estimate, because EvictDays does.
+	// Use the estimated size here, to match EvictDays.
 	size.MayLoseDays = m.Spare(nearlyFullPercent) < 0 && size.Bytes > m.Limit/100*daysPercent
 	if size.IsSignificant() || size.MayLoseDays { // otherwise the estimate will do, which saves hundreds of commands
 		_, size.Bytes, err = s.measure(ctx, periods)
@@ -71,8 +71,8 @@ func (s Storage) UsageSize(ctx context.Context) (history.UsageSize, error) {
 	return size, err
 }
 
-// measure returns the bytes that each period takes, and their total. It asks Redis, because the estimate in a Summary
-// can be twice as high.
+// measure returns the size of each period and their total, in bytes. It asks Redis, because the estimate in a Summary
+// can be twice the real size.
 func (s Storage) measure(ctx context.Context, periods []usage.Summary) (sizes []int64, total int64, err error) {
 	pipe := s.client.Pipeline()
 	replies := make([][]*redis.IntCmd, len(periods))
@@ -101,7 +101,7 @@ func sizeOfPeriod(p usage.Summary, replies []*redis.IntCmd) (bytes int64, err er
 		case err == nil, errors.Is(err, redis.Nil):
 			bytes += reply.Val()
 		case isInfoForbidden(err):
-			return p.Bytes * 2 / 3, nil // the least that a large hash takes
+			return p.Bytes * 2 / 3, nil // lower bound for a large hash
 		default:
 			return 0, err
 		}
@@ -109,8 +109,9 @@ func sizeOfPeriod(p usage.Summary, replies []*redis.IntCmd) (bytes int64, err er
 	return bytes, nil
 }
 
-// evictableDays returns the [usage.OldDays] that can be deleted while usage takes over daysPercent, with their measured sizes.
-// Without that floor, other data that grows slowly would push out every old day, for almost no space.
+// evictableDays returns the [usage.OldDays] that may be deleted, with their measured sizes. It stops once the remaining
+// usage fits within daysPercent of the limit. Without that floor, slow growth in other data would eventually evict
+// every old day while freeing almost no space.
 func (s Storage) evictableDays(ctx context.Context) (days []usage.Summary, bytes int64, err error) {
 	serverTime, err := s.client.Time(ctx).Result()
 	if err != nil {
@@ -142,8 +143,8 @@ func (s Storage) evictableDays(ctx context.Context) (days []usage.Summary, bytes
 	return days, bytes, nil
 }
 
-// evictOldDays deletes the fewest evictable days that bring Redis below fullPercent, oldest first. If all of them
-// together wouldn't be enough, it deletes none.
+// evictOldDays deletes just enough evictable days, oldest first, to bring Redis below fullPercent. If deleting all of
+// them wouldn't be enough, it deletes none.
 func (s Storage) evictOldDays(ctx context.Context, log *slog.Logger) (removed bool, err error) {
 	days, evictable, err := s.evictableDays(ctx)
 	if err != nil {
@@ -171,7 +172,7 @@ func (s Storage) evictOldDays(ctx context.Context, log *slog.Logger) (removed bo
 	return len(evicted) > 0, nil
 }
 
-// evictDay runs usage_evict.lua, and repeats that for up to freeingTime while Redis is freeing memory.
+// evictDay runs usage_evict.lua, retrying for up to freeingTime while Redis is still freeing memory.
 func (s Storage) evictDay(ctx context.Context, day usage.Period, evictable int64) (evictionResult, error) {
 	deadline := time.Now().Add(freeingTime)
 	for {

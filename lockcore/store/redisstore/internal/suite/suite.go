@@ -1,4 +1,4 @@
-// Package suite has the checks that the tests of redisstore and redisrecords both run on their whole package.
+// Package suite provides package-wide checks shared by the redisstore and redisrecords tests.
 package suite
 
 import (
@@ -12,7 +12,7 @@ import (
 	"go.uber.org/goleak"
 )
 
-// Main runs the tests and exits. It fails if they leave goroutines behind.
+// Main runs the tests and exits. It fails if they leak goroutines.
 func Main(m *testing.M) {
 	logging.Disable()                  // go-redis logs every failed connection
 	_ = flag.Set("test.parallel", "6") // tests mostly wait for servers; the command line overrides this
@@ -25,7 +25,7 @@ func Main(m *testing.M) {
 	os.Exit(code)
 }
 
-// findLeaks waits, because go-redis checks only once a second whether a pool was closed.
+// findLeaks checks for leaked goroutines. It retries because go-redis checks for a closed pool only once per second.
 func findLeaks() (err error) {
 	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		if err = goleak.Find(); err == nil {
