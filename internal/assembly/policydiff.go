@@ -13,15 +13,15 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// listedChanges is how many changes the log lists for a reload, each of limits, revoked keys, IP lists and routes.
-const listedChanges = 20
+// maxLoggedChanges is how many changes the log lists for a reload, each of limits, revoked keys, IP lists and routes.
+const maxLoggedChanges = 20
 
-// firstChanges returns as many changes as the log lists, and a note if there are more.
-func firstChanges(all []string) []string {
-	if len(all) <= listedChanges {
+// truncateChanges returns as many changes as the log lists, and a note if there are more.
+func truncateChanges(all []string) []string {
+	if len(all) <= maxLoggedChanges {
 		return all
 	}
-	return append(all[:listedChanges], "and more")
+	return append(all[:maxLoggedChanges], "and more")
 }
 
 // limitChanges describes the changes of the default, then those of plans, then those of projects. It names each change
@@ -43,7 +43,7 @@ func limitChanges(before, after *policy.Policy, projects []uuid.UUID) (all []str
 	}
 
 	for _, id := range projects {
-		if len(all) > listedChanges {
+		if len(all) > maxLoggedChanges {
 			break
 		}
 		if changes := projectChanges(before, after, id); len(changes) > 0 {
@@ -112,7 +112,7 @@ func projectLabel(before, after *policy.Policy, id uuid.UUID) string {
 // log has enough.
 func revocationChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
 	for _, id := range projects {
-		if len(all) > listedChanges {
+		if len(all) > maxLoggedChanges {
 			break
 		}
 

@@ -14,13 +14,13 @@ import (
 // has enough.
 func ipListChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
 	note := func(list string, was, is *policy.IPList) {
-		if len(all) > listedChanges || isSameList(was, is) {
+		if len(all) > maxLoggedChanges || isSameList(was, is) {
 			return
 		}
-		for _, entry := range entriesBeyond(is, was) {
+		for _, entry := range entriesNotIn(is, was) {
 			all = append(all, list+": added "+entry.String())
 		}
-		for _, entry := range entriesBeyond(was, is) {
+		for _, entry := range entriesNotIn(was, is) {
 			all = append(all, list+": removed "+entry.String())
 		}
 	}
@@ -53,8 +53,8 @@ func ownLists(p *policy.Policy) map[string]*policy.IPList {
 	return lists
 }
 
-// entriesBeyond returns the entries of a list that another one lacks.
-func entriesBeyond(list, other *policy.IPList) []netip.Prefix {
+// entriesNotIn returns the entries of a list that another one lacks.
+func entriesNotIn(list, other *policy.IPList) []netip.Prefix {
 	known := map[netip.Prefix]bool{}
 	for _, entry := range other.Entries() {
 		known[entry] = true

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	ignoredScopeMemory = 15 * time.Minute // how long status warns after the last use of such a key
-	maxLoggedScopes    = 20               // keys per hour; many providers give each token a new id
+	ignoredScopeWarningTTL = 15 * time.Minute // how long status warns after the last use of such a key
+	maxLoggedScopes        = 20               // keys per hour; many providers give each token a new id
 )
 
 // ignoredScopes warns about keys in use whose scope claim doesn't limit them. The zero value is ready for use.
@@ -61,7 +61,7 @@ func (s *ignoredScopes) warnings() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if time.Since(s.lastUse) >= ignoredScopeMemory {
+	if time.Since(s.lastUse) >= ignoredScopeWarningTTL {
 		return nil
 	}
 	return []string{"a key with a scope but no list of permissions was used in the last 15 minutes: " + reason.ScopeIgnored +

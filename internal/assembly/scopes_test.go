@@ -34,7 +34,7 @@ func TestIgnoredScopes_WarnWhileSuchKeysAreUsed(t *testing.T) {
 		}
 		expect("many keys", 1, maxLoggedScopes)
 
-		time.Sleep(ignoredScopeMemory)
+		time.Sleep(ignoredScopeWarningTTL)
 		use("a", false)
 		expect("the keys were replaced", 0, maxLoggedScopes)
 

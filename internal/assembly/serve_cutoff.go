@@ -13,10 +13,10 @@ import (
 // usage.Meter.Close.
 
 const (
-	cutOffTime    = 500 * time.Millisecond // time for all requests to end
-	maxCutOffTime = 5 * time.Second        // the same for those with a bill or an end event, while they become fewer
-	cutOffPause   = 10 * time.Millisecond  // time between two checks
-	cutOffStall   = cutOffTime / 2         // time for which an HTTP/2 connection may accept no data
+	cutOffTime         = 500 * time.Millisecond // time for all requests to end
+	maxCutOffTime      = 5 * time.Second        // the same for those with a bill or an end event, while they become fewer
+	cutOffPollInterval = 10 * time.Millisecond  // time between two checks
+	cutOffStall        = cutOffTime / 2         // time for which an HTTP/2 connection may accept no data
 )
 
 // cutOff cancels the forwarded requests, and waits until they're billed and audited.
@@ -35,7 +35,7 @@ func (g *Gateway) cutOff(clients *clientconn.Listener) {
 	}
 
 	// A request that was already waiting for the store at the cut-off needs up to the store's timeout.
-	awaitFewer(ctx, max(cutOffTime, g.settings.StoreTimeout), func() int {
+	waitWhileDecreasing(ctx, max(cutOffTime, g.settings.StoreTimeout), func() int {
 		g.cancelForwarded(clients)
 		return g.unrecorded()
 	})
@@ -52,7 +52,7 @@ func (g *Gateway) awaitConnections(ctx context.Context, clients *clientconn.List
 		if g.proxy != nil {
 			g.cancelForwarded(clients) // again each time, because a request that was still being admitted may have begun its exchange
 		}
-		if open, _ := clients.Stats(); open == 0 || !wait.Sleep(ctx, cutOffPause) {
+		if open, _ := clients.Stats(); open == 0 || !wait.Sleep(ctx, cutOffPollInterval) {
 			break
 		}
 	}
@@ -72,12 +72,12 @@ func (g *Gateway) cancelForwarded(clients *clientconn.Listener) {
 // unrecorded returns the number of charges and end events that are still to come.
 func (g *Gateway) unrecorded() int { return g.records.Usage.Unbilled() + g.proxy.OpenStreams() }
 
-// awaitFewer waits until count returns 0, it hasn't fallen for stallTimeout, or ctx ends.
-func awaitFewer(ctx context.Context, stallTimeout time.Duration, count func() int) {
+// waitWhileDecreasing waits until count returns 0, it hasn't fallen for stallTimeout, or ctx ends.
+func waitWhileDecreasing(ctx context.Context, stallTimeout time.Duration, count func() int) {
 	fewest := count()
 	fellAt := time.Now()
 
-	for fewest > 0 && time.Since(fellAt) < stallTimeout && wait.Sleep(ctx, cutOffPause) {
+	for fewest > 0 && time.Since(fellAt) < stallTimeout && wait.Sleep(ctx, cutOffPollInterval) {
 		if left := count(); left < fewest {
 			fewest = left
 			fellAt = time.Now()

@@ -58,7 +58,7 @@ func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
 				fmt.Sprintf("this program has no filter %s, so the requests of all routes with it get 500; %s", name, advice)))
 		}
 	}
-	f.shorten(0, "routes")
+	f.truncate(0, "routes")
 }
 
 // filters warns if a route lists filters, but neither it nor a route that inherits them forwards requests.

@@ -18,5 +18,5 @@ func (f *finder) registry() {
 			f.warnAt(route.Line, "route "+route.Prefix, "the gateway serves /registry itself while GATEWAY_REGISTRY is set; choose another prefix")
 		}
 	}
-	f.shorten(before, "routes")
+	f.truncate(before, "routes")
 }

@@ -23,5 +23,5 @@ func (f *finder) suspensions(routes []*routing.Route) {
 			f.warnings = append(f.warnings, f.policy.Warning(project.Line, "projects."+id.String(), text))
 		}
 	}
-	f.shorten(before, "projects")
+	f.truncate(before, "projects")
 }

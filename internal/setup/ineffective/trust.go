@@ -12,7 +12,7 @@ import (
 
 // forwardedHeaders lists the headers that the gateway believes from a trusted proxy even if
 // GATEWAY_TRUSTED_HEADERS lacks them. gain says what a visitor can do if the proxy doesn't overwrite the header.
-var forwardedHeaders = []struct{ name, gain string }{
+var forwardedHeaders = []struct{ name, risk string }{
 	{"X-Forwarded-For", "choose its address, and evade its limit"},
 	{"X-Forwarded-Proto", "choose the scheme that the API sees"},
 	{"X-Forwarded-Host", "choose the host that the API sees"},
@@ -48,7 +48,7 @@ func (f *finder) forwardedHeaders() {
 		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })
 		if !isListed && clientconn.TrustsHeader(f.TrustedHeaders, header.name) {
 			f.warnAboutHeaders(fmt.Sprintf("%s is missing, but the gateway trusts it, so a visitor may be able to %s; "+
-				"add %[1]s if the proxy sets it, and otherwise -%[1]s", header.name, header.gain))
+				"add %[1]s if the proxy sets it, and otherwise -%[1]s", header.name, header.risk))
 		}
 	}
 
@@ -73,12 +73,12 @@ func (f *finder) proxyProtocol() {
 			"until the load balancer sends a PROXY header, so remove this setting as soon as it does")
 	}
 
-	if hasEveryone(f.ProxyProtocolFrom) {
+	if coversAllAddresses(f.ProxyProtocolFrom) {
 		f.warnings = append(f.warnings, "GATEWAY_PROXY_PROTOCOL_FROM: has a /0 network, "+
 			"so any peer can forge its address; list only the load balancers")
 	}
 }
 
-func hasEveryone(networks []netip.Prefix) bool {
+func coversAllAddresses(networks []netip.Prefix) bool {
 	return slices.ContainsFunc(networks, func(network netip.Prefix) bool { return network.Bits() == 0 })
 }

@@ -31,12 +31,12 @@ func (f *finder) openByDefault(routes []*routing.Route) {
 				why+"give it auth: required, or auth: optional if that is intended"))
 		}
 	}
-	f.shorten(before, "routes")
+	f.truncate(before, "routes")
 }
 
-// besideLimitedRoot warns about each route that reads a credential and has no limit, although / has one. The limit of / looks
+// uninheritedRootLimit warns about each route that reads a credential and has no limit, although / has one. The limit of / looks
 // like one for the whole API, but limits and limit_groups aren't inherited. It takes the routes that forward requests.
-func (f *finder) besideLimitedRoot(routes []*routing.Route) {
+func (f *finder) uninheritedRootLimit(routes []*routing.Route) {
 	root := slices.IndexFunc(routes, func(r *routing.Route) bool { return r.Prefix == "/" })
 	if root < 0 {
 		return
@@ -60,7 +60,7 @@ func (f *finder) besideLimitedRoot(routes []*routing.Route) {
 					"limit_groups, give this one its own limit, or limit the whole project"))
 		}
 	}
-	f.shorten(before, "routes")
+	f.truncate(before, "routes")
 }
 
 // limitsOnAllRoutes returns the limits that a plan has for a project's or a caller's requests to the whole API.

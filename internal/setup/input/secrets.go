@@ -17,8 +17,8 @@ var (
 		`|^/\*.*\*/$|^<!--|^-----(BEGIN|END) `)
 
 	otherFormats = []struct {
-		name  string
-		looks *regexp.Regexp
+		name    string
+		pattern *regexp.Regexp
 	}{
 		{"an htpasswd entry or a hash", regexp.MustCompile(`^([\w.@-]+:)?(\$(2[abxy]|apr1|argon2\w*|[156y])\$|\{[A-Z0-9]+\})`)},
 		{"a comment", regexp.MustCompile(commentMark + `[A-Z]?[a-z\d_.,:/-]+\W*$|^[!%']\s`)}, // it could also be a password that someone chose
@@ -36,7 +36,7 @@ func IsComment(line string) bool { return secretComment.MatchString(line) }
 // line looks like a bare secret.
 func OtherFormat(line string) string {
 	for _, format := range otherFormats {
-		if format.looks.MatchString(line) {
+		if format.pattern.MatchString(line) {
 			return format.name
 		}
 	}

@@ -43,20 +43,20 @@ func Verifier(settings configs.Settings, keys *auth.KeyURL, issuers *auth.Issuer
 // CheckKeys checks the configured keys, and fetches every key set once.
 func CheckKeys(ctx context.Context, settings configs.Settings) error {
 	issuers := settings.Policy.Issuers()
-	ofIssuers := make([]error, len(issuers))
+	issuerErrs := make([]error, len(issuers))
 	var fetches sync.WaitGroup
 
 	for i, issuer := range issuers {
 		fetches.Go(func() {
 			if err := issuer.CheckKeys(ctx); err != nil {
-				ofIssuers[i] = fmt.Errorf("GATEWAY_POLICY_FILE: issuer %s: %w", issuer.Name, err)
+				issuerErrs[i] = fmt.Errorf("GATEWAY_POLICY_FILE: issuer %s: %w", issuer.Name, err)
 			}
 		})
 	}
 
-	own := checkOwnKeys(ctx, settings)
+	ownErr := checkOwnKeys(ctx, settings)
 	fetches.Wait()
-	return errors.Join(own, errors.Join(ofIssuers...))
+	return errors.Join(ownErr, errors.Join(issuerErrs...))
 }
 
 // checkOwnKeys checks the keys that don't belong to an issuer. It gives the verifier a KeyURL or Issuers that have no
@@ -68,8 +68,8 @@ func checkOwnKeys(ctx context.Context, settings configs.Settings) error {
 	}
 
 	_, err := Verifier(settings, new(auth.KeyURL), nil)
-	if fetched := auth.CheckKeyURL(ctx, string(settings.JWKSURL.Bytes())); fetched != nil {
-		err = errors.Join(err, fmt.Errorf("GATEWAY_JWKS_URL: %s: %w", settings.JWKSURL, fetched))
+	if fetchErr := auth.CheckKeyURL(ctx, string(settings.JWKSURL.Bytes())); fetchErr != nil {
+		err = errors.Join(err, fmt.Errorf("GATEWAY_JWKS_URL: %s: %w", settings.JWKSURL, fetchErr))
 	}
 	return err
 }
