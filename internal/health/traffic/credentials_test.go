@@ -101,7 +101,7 @@ func TestCredentials_OfLargeProjectsLeaveSpaceForAFewOfEachOther(t *testing.T) {
 		admit(w, early, "early key")
 		time.Sleep(2 * interval)
 
-		for range enoughInAll / credentialsPerProject {
+		for range softCredentialLimit / credentialsPerProject {
 			project := uuid.New()
 			for user := range 2 * credentialsPerProject {
 				admit(w, project, fmt.Sprint(project, user))
@@ -110,15 +110,15 @@ func TestCredentials_OfLargeProjectsLeaveSpaceForAFewOfEachOther(t *testing.T) {
 		for user := range credentialsPerProject {
 			admit(w, late, fmt.Sprint("late ", user))
 		}
-		if got, want := len(w.customers.snapshot()), enoughInAll+fewCredentials; got != want {
+		if got, want := len(w.customers.snapshot()), softCredentialLimit+guaranteedCredentials; got != want {
 			t.Errorf("after 20,000 users: got %d credentials, want %d", got, want)
 		}
 
-		time.Sleep(savePause + interval)
+		time.Sleep(minSaveInterval + interval)
 		wantOwner(t, startOn(t, storage), "after a restart", "early key", early)
 
-		time.Sleep(credentialAge)
-		if got := w.customers.remembered.Load(); got != 0 {
+		time.Sleep(credentialTTL)
+		if got := w.customers.credentialCount.Load(); got != 0 {
 			t.Errorf("after two days: %d credentials still count towards the limit, want none", got)
 		}
 	})

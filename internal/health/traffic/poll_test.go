@@ -56,7 +56,7 @@ func sendTo(w *Watch, route string, project uuid.UUID, letter byte) {
 
 // Each column is one check. In want, an exclamation mark is a problem.
 func TestRule_RaisesAndEndsAProblem(t *testing.T) {
-	silence := strings.Repeat(".", reach)
+	silence := strings.Repeat(".", voteTTL)
 	for name, c := range map[string]struct {
 		customers []string
 		anonymous string
@@ -74,7 +74,7 @@ func TestRule_RaisesAndEndsAProblem(t *testing.T) {
 		"one request for each check": {customers: []string{"fff.ffffffff"}, want: "...........!"},
 		"an API that keeps crashing": {customers: []string{"FFgFFgFFgFFgFFgFFgFgg"}, want: "...............!!!!!."},
 		"one that crashes less":      {customers: []string{"FgFgFgFgFgFgFgFgFgFgFgF"}, want: "......................."},
-		"silence during a problem":   {customers: []string{"FFFF" + silence + "."}, want: "..." + strings.Repeat("!", reach+1) + "."},
+		"silence during a problem":   {customers: []string{"FFFF" + silence + "."}, want: "..." + strings.Repeat("!", voteTTL+1) + "."},
 
 		"half of the customers":     {customers: []string{"FFFF", "gggg"}, want: "...."},
 		"one on a quiet route":      {customers: []string{"g..........", "g..........", ".......FFFF"}, want: "..........."},

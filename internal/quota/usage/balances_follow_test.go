@@ -58,7 +58,7 @@ func TestFollow_HangingLogDoesNotDelayBalancesInUse(t *testing.T) {
 		s.useElsewhere(6)
 
 		m.Balance(billing, 0)
-		sleep(writeInterval + shortScan + roundTrip)
+		sleep(writeInterval + maxScanWait + roundTrip)
 		wantToday(t, "a tick after a request", m, 10)
 	})
 }
@@ -80,7 +80,7 @@ func TestFollow_LowersABalanceThatABusyScanCouldNot(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		s.useElsewhere(10)
 		m, log := s.follower(tenADay)
-		sleep(keepWritten)
+		sleep(replayWindow)
 		s.rollBack(1)
 		log.hasGap.Store(true)
 		sleep(writeInterval)

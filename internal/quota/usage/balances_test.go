@@ -97,7 +97,7 @@ func TestBalance_FollowsTheBillingDay(t *testing.T) {
 		sleep(time.Second)
 		charge(a, 4)
 		s.wantCredits("at midnight", a, 4, 85)
-		sleep(tolerance + daysSpread + writeInterval)
+		sleep(outageTolerance + daysJitter + writeInterval)
 		s.wantCredits("a minute after midnight", a, 4, 87)
 		s.wantCredits("at the other gateway", b, 4, 87)
 

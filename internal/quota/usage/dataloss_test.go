@@ -40,7 +40,7 @@ func loseForGood(t *testing.T, s *server) (reader *Meter) {
 
 func TestLowerSums_LeaveNoGapIfTheyAreWrittenAgain(t *testing.T) {
 	for name, afterwards := range map[string]func(*testing.T, *Meter){
-		"the reader runs on": func(*testing.T, *Meter) { sleep(2 * keepWritten) },
+		"the reader runs on": func(*testing.T, *Meter) { sleep(2 * replayWindow) },
 		"the reader stops":   func(t *testing.T, reader *Meter) { reader.Close(t.Context()) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -57,7 +57,7 @@ func TestLowerSums_LeaveNoGapIfTheyAreWrittenAgain(t *testing.T) {
 
 func TestLowerSums_BecomeAGapIfTheyStayLower(t *testing.T) {
 	for name, afterwards := range map[string]func(*testing.T, *Meter){
-		"after a minute": func(*testing.T, *Meter) { sleep(keepWritten + 2*writeInterval) },
+		"after a minute": func(*testing.T, *Meter) { sleep(replayWindow + 2*writeInterval) },
 		"at the stop":    func(t *testing.T, reader *Meter) { reader.Close(t.Context()) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -81,7 +81,7 @@ func TestLowerSums_OfAnEarlierDayAreAGapAtOnce(t *testing.T) {
 		wantRequests(t, reader, Query{}, 7, "is missing: the store has lost it.")
 
 		admit(reader, billing, ada, 100) // the month's total no longer shows the loss
-		sleep(2 * keepWritten)
+		sleep(2 * replayWindow)
 		wantRequests(t, s.gateway(), Query{}, 107, "to 2000-01-01 23:59:59 UTC is missing")
 	})
 }
