@@ -106,7 +106,7 @@ func benchPairs(b *testing.B, s store.Store, primary *redistest.Server, projects
 func BenchmarkRecovery(b *testing.B) {
 	server := redistest.Start(b)
 	s := openPaused(b, server.URL(), Single)
-	acquireMany(b, s, mostRemembered)
+	acquireMany(b, s, maxRemembered)
 	for b.Loop() {
 		do(b, server, "flushall async")
 		settle(b, s)

@@ -38,7 +38,7 @@ func settle(t testing.TB, stores ...*Store) {
 
 func checkAll(ctx context.Context, s *Store) error {
 	return s.eachPrimary(ctx, func(ctx context.Context, server *redis.Client) error {
-		return s.watcherOf(server).ask(ctx)
+		return s.watcherOf(server).requestCheck(ctx)
 	})
 }
 

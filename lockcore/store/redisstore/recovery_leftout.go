@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 )
 
-// mostRepeated is the largest number of releases that one check sends again, because renewals may wait for that check.
-const mostRepeated = 10 * restoreBatch
+// maxResentReleases is the largest number of releases that one check sends again, because renewals may wait for that check.
+const maxResentReleases = 10 * restoreBatch
 
 // leftOutReleases has the releases for which Redis had no memory. Another gateway may still put back their leases, and those
 // locks would be held by no client. So the watcher sends these releases again at each check. One that finds its lease
@@ -27,9 +27,9 @@ type leftOutReleases struct {
 	pausedUntil int64 // end of the pause at the last check, in microseconds
 }
 
-// follow drops the releases, unless e shows that the pause has lasted since the last check. A late gateway can extend a
+// trackPause drops the releases, unless e shows that the pause has lasted since the last check. A late gateway can extend a
 // pause that is already over.
-func (l *leftOutReleases) follow(e *epoch) {
+func (l *leftOutReleases) trackPause(e *epoch) {
 	if e.id != l.epoch || e.now >= min(l.pausedUntil, e.pausedUntil) {
 		l.releases = nil
 	}
@@ -37,16 +37,16 @@ func (l *leftOutReleases) follow(e *epoch) {
 	l.pausedUntil = e.pausedUntil
 }
 
-// repeatReleases sends some of the releases again that were left out.
-func (w *watcher) repeatReleases(server *redis.Client) error {
+// resendReleases sends some of the releases again that were left out.
+func (w *watcher) resendReleases(server *redis.Client) error {
 	e := w.latest.Load()
 	l := &w.leftOut
-	next := l.releases[:min(len(l.releases), mostRepeated)]
+	next := l.releases[:min(len(l.releases), maxResentReleases)]
 
 	// If Redis hides its limit, the first attempt has used up the memory for releases.
 	t := tally{deadline: l.pausedUntil, releaseBytes: hiddenReleasesSize}
 	for batch := range slices.Chunk(next, restoreBatch) {
-		if err := w.putBack(server, e, batch, &t); err != nil {
+		if err := w.restoreChanges(server, e, batch, &t); err != nil {
 			return err
 		}
 	}

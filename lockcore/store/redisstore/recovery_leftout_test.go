@@ -208,7 +208,7 @@ func TestRecovery_SendsNoReleaseAgainAfterThePause(t *testing.T) {
 	delayed := releaseOf(w.LockID)
 	delayed.Fence = w.lease.FencingToken
 	e := watcher.latest.Load()
-	must(t, watcher.putBack(g.server.Client(t), e, []ledger.DueChange{delayed}, &tally{deadline: e.pausedUntil}))
+	must(t, watcher.restoreChanges(g.server.Client(t), e, []ledger.DueChange{delayed}, &tally{deadline: e.pausedUntil}))
 
 	settle(t, g.releasing)
 	holders{w}.keepTheirLeases(t, g.releasing)
@@ -226,10 +226,10 @@ func TestLeftOut_IsDroppedUnlessThePauseHasLasted(t *testing.T) {
 		"another epoch has started": {&epoch{id: 8, now: 9, pausedUntil: 20}, false},
 	} {
 		var l leftOutReleases
-		l.follow(&epoch{id: 1, now: 5, pausedUntil: 10})
+		l.trackPause(&epoch{id: 1, now: 5, pausedUntil: 10})
 		l.releases = make([]ledger.DueChange, 1)
 
-		l.follow(c.next)
+		l.trackPause(c.next)
 		if kept := len(l.releases) > 0; kept != c.kept {
 			t.Errorf("%s: the releases are kept: %t, want %t", name, kept, c.kept)
 		}
