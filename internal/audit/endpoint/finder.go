@@ -8,20 +8,20 @@ const (
 	namesAfterPlural = 20  // after a word that ends in "s"; applies at the end, when the word before the place is final
 )
 
-// maxDoubtful is the number of different doubtful requests that can wait for their endpoint to appear.
-const maxDoubtful = 10_000
+// maxSuspect is the number of different doubtful requests that can wait for their endpoint to appear.
+const maxSuspect = 10_000
 
 // Finder groups requests by endpoint. It keeps a row of type R for each, in which the caller adds up the requests.
 type Finder[R any] struct {
 	merge   func(into, from *R)
 	maxRows int
 
-	root         node[R]
-	rows, places int // numbers of rows and of nodes in the tree
+	root        node[R]
+	rows, nodes int // numbers of rows and of nodes in the tree
 
-	doubtful   map[doubtfulRequest]*R // requests of the fourth step whose endpoint didn't exist when they came
-	unknown    *R                     // such requests that got no place in doubtful, and those without a path
-	gaveUpSome bool                   // true if doubtful was full
+	suspect         map[suspectRequest]*R // requests of the fourth step whose endpoint didn't exist when they came
+	unknown         *R                    // such requests that got no place in doubtful, and those without a path
+	suspectOverflow bool                  // true if doubtful was full
 }
 
 // node is a path, and the place for the segment after it.
@@ -37,20 +37,20 @@ type methodRow[R any] struct {
 	row    *R
 }
 
-// doubtfulRequest is a doubtful request after the first two steps.
-type doubtfulRequest struct {
+// suspectRequest is a doubtful request after the first two steps.
+type suspectRequest struct {
 	method string
 	path   path
 }
 
 // NewFinder returns a Finder with space for maxRows endpoints. It calls merge when two rows turn out to be one endpoint.
 func NewFinder[R any](maxRows int, merge func(into, from *R)) *Finder[R] {
-	return &Finder[R]{merge: merge, maxRows: maxRows, doubtful: map[doubtfulRequest]*R{}}
+	return &Finder[R]{merge: merge, maxRows: maxRows, suspect: map[suspectRequest]*R{}}
 }
 
 // Row returns the row for a request, or nil if there is no space for another. The row is valid until the next call.
 // A request is doubtful if its path may not exist, as after a 404.
-func (f *Finder[R]) Row(r Request, isDoubtful bool) *R {
+func (f *Finder[R]) Row(r Request, isSuspect bool) *R {
 	if r.Path == "" {
 		return f.unknownRow()
 	}
@@ -60,12 +60,12 @@ func (f *Finder[R]) Row(r Request, isDoubtful bool) *R {
 	if row := f.find(r.Method, &p); row != nil {
 		return row
 	}
-	if isDoubtful && !p.isSpelled {
-		return f.doubtfulRow(r.Method, &p)
+	if isSuspect && !p.isLiteral {
+		return f.suspectRow(r.Method, &p)
 	}
 
 	// A deep path needs a node for each segment, so those are limited too.
-	if f.rows >= f.maxRows || f.places >= 2*f.maxRows {
+	if f.rows >= f.maxRows || f.nodes >= 2*f.maxRows {
 		return nil
 	}
 	return f.insert(r.Method, &p)
@@ -87,7 +87,7 @@ func (f *Finder[R]) insert(method string, p *path) *R {
 	n := &f.root
 	for _, s := range p.segments() {
 		if n.children[n.key(s)] == nil {
-			f.places++
+			f.nodes++
 			f.attach(n, s.clone(), &node[R]{})
 		}
 		n = n.children[n.key(s)] // the key changes if that name was one too many
@@ -122,7 +122,7 @@ func (f *Finder[R]) attach(parent *node[R], s segment, child *node[R]) {
 
 // join moves everything that one node has to another.
 func (f *Finder[R]) join(into, from *node[R]) {
-	f.places--
+	f.nodes--
 	for _, m := range from.rows {
 		if row := into.row(m.method); row != nil {
 			f.merge(row, m.row)
@@ -149,13 +149,13 @@ func (f *Finder[R]) mergeNames(n *node[R]) {
 	}
 }
 
-// doubtfulRow returns a row that waits until all endpoints are known.
-func (f *Finder[R]) doubtfulRow(method string, p *path) *R {
-	if row := f.doubtful[doubtfulRequest{method, *p}]; row != nil {
+// suspectRow returns a row that waits until all endpoints are known.
+func (f *Finder[R]) suspectRow(method string, p *path) *R {
+	if row := f.suspect[suspectRequest{method, *p}]; row != nil {
 		return row
 	}
-	if len(f.doubtful) >= maxDoubtful {
-		f.gaveUpSome = true
+	if len(f.suspect) >= maxSuspect {
+		f.suspectOverflow = true
 		return f.unknownRow()
 	}
 
@@ -163,7 +163,7 @@ func (f *Finder[R]) doubtfulRow(method string, p *path) *R {
 		p.all[i] = s.clone()
 	}
 	row := new(R)
-	f.doubtful[doubtfulRequest{strings.Clone(method), *p}] = row
+	f.suspect[suspectRequest{strings.Clone(method), *p}] = row
 	return row
 }
 
@@ -187,7 +187,7 @@ type Found[R any] struct {
 func (f *Finder[R]) Finish() Found[R] {
 	f.mergeAfterPlurals(&f.root)
 
-	for d, from := range f.doubtful {
+	for d, from := range f.suspect {
 		into := f.find(d.method, &d.path)
 		if into == nil {
 			into = f.unknownRow()
@@ -195,7 +195,7 @@ func (f *Finder[R]) Finish() Found[R] {
 		f.merge(into, from)
 	}
 
-	found := Found[R]{Rows: make(map[string]*R, f.rows), Unknown: f.unknown, UnknownIsVague: f.gaveUpSome}
+	found := Found[R]{Rows: make(map[string]*R, f.rows), Unknown: f.unknown, UnknownIsVague: f.suspectOverflow}
 	f.collect(&f.root, "", found.Rows)
 	return found
 }

@@ -48,7 +48,7 @@ func (s segment) merged() segment {
 type path struct {
 	all       [maxSegments]segment
 	length    int
-	isSpelled bool // true if the route names all segments, without a wildcard
+	isLiteral bool // true if the route names all segments, without a wildcard
 }
 
 func (p *path) segments() []segment { return p.all[:p.length] }
@@ -56,7 +56,7 @@ func (p *path) segments() []segment { return p.all[:p.length] }
 // read applies the first two steps to a request.
 func (p *path) read(r Request) {
 	route := routekey.WithoutMethod(r.Route)
-	p.isSpelled = route != ""
+	p.isLiteral = route != ""
 
 	for text, rest := nextSegment(r.Path); text != "" && p.length < maxSegments; text, rest = nextSegment(rest) {
 		var inRoute string
@@ -64,7 +64,7 @@ func (p *path) read(r Request) {
 
 		s := readSegment(text, inRoute)
 		s.isFixed = s.isFixed || p.length == 0 // an API has many names at its root, and they differ in meaning
-		p.isSpelled = p.isSpelled && s.stem == inRoute && !isWildcard(inRoute)
+		p.isLiteral = p.isLiteral && s.stem == inRoute && !isWildcard(inRoute)
 
 		p.all[p.length] = s
 		p.length++

@@ -75,7 +75,7 @@ func (s *search) run(ctx context.Context, q audit.Query) (audit.Page, error) {
 }
 
 func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
-	s := &search{storage: storage, query: q, texts: wantedTexts(q), segmentStep: 2, chunkStep: 4}
+	s := &search{storage: storage, query: q, texts: requiredTexts(q), segmentStep: 2, chunkStep: 4}
 	s.keys = lockKeys(q)
 	s.lock = maskedLockOf(q)
 	s.ids = requestid.Forms(q.ID)

@@ -45,7 +45,7 @@ func (r Rows) UsageLocation() usage.Location { return usage.Location{Usage: r.Us
 
 // The space for usage, in bytes: the minimum for hourly sums on a server, and the sizes for hours and days in memory.
 const (
-	leastHourBytes  = 2 << 20
+	minHourBytes    = 2 << 20
 	memoryHourBytes = 16 << 20
 	memoryDayBytes  = 32 << 20
 )
@@ -82,7 +82,7 @@ func (u *usageSpace) get() usage.SpaceLimits {
 // much as the history.
 func (u *usageSpace) set(server FreeSpace, size, used int64) {
 	// Usage is short of space only if even an empty history would leave less than smallestSize.
-	space := usage.SpaceLimits{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, leastHourBytes)}
+	space := usage.SpaceLimits{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, minHourBytes)}
 
 	u.mu.Lock()
 	defer u.mu.Unlock()

@@ -11,9 +11,9 @@ import (
 	"github.com/project-locks/gateway/internal/text/jsonline"
 )
 
-// wantedTexts returns texts that the line of each matching event contains. Most filters have no index, and looking
+// requiredTexts returns texts that the line of each matching event contains. Most filters have no index, and looking
 // for their text is much faster than parsing each line.
-func wantedTexts(q audit.Query) (texts [][]byte) {
+func requiredTexts(q audit.Query) (texts [][]byte) {
 	starts := []string{
 		q.ProxyRequestID, q.UserID, mask.CommonStart(q.LockKey), mask.CommonStart(q.LockPrefix), q.PathPrefix, q.KeyID, q.ProjectID,
 		q.Client, q.Upstream, q.Plan, q.Route, q.Operation,

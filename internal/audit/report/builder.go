@@ -27,8 +27,8 @@ type Question struct {
 // about one sender, because its errors are then what the reader looks for.
 func (q *Question) hidesUnknownPaths() bool {
 	f := &q.Filter
-	isOfOneSender := q.HasProject || cmp.Or(f.ProjectID, f.KeyID, f.UserID, f.Client) != ""
-	return f.Status == 0 && !isOfOneSender
+	hasSenderFilter := q.HasProject || cmp.Or(f.ProjectID, f.KeyID, f.UserID, f.Client) != ""
+	return f.Status == 0 && !hasSenderFilter
 }
 
 // Builder adds up events. It isn't safe for concurrent use.
@@ -41,13 +41,13 @@ type Builder struct {
 	minutes   map[int32]*tally
 
 	// Numbers of requests that summaries stand for.
-	sampled    int64 // requests without a credential, which the log files have
-	unfiltered int64 // requests that aren't counted, because a filter can't be applied to them
-	left       int64 // requests whose client left, after an unknown time
+	sampled      int64 // requests without a credential, which the log files have
+	unfiltered   int64 // requests that aren't counted, because a filter can't be applied to them
+	disconnected int64 // requests whose client left, after an unknown time
 
 	unfilteredStreams int64 // like unfiltered, for the ends of streams
 
-	isChartCut bool // true if a chart has had no space for a minute
+	isChartTruncated bool // true if a chart has had no space for a minute
 }
 
 // NewBuilder returns a Builder without events.
@@ -79,7 +79,7 @@ func (b *Builder) Add(entry *audit.Entry) {
 		if minute := b.minuteOf(e); minute != nil {
 			minute.add(e)
 		} else {
-			b.isChartCut = true
+			b.isChartTruncated = true
 		}
 	}
 }
@@ -99,8 +99,8 @@ func (b *Builder) noteSummary(e *audit.Event, v verdict) {
 		b.unfiltered += e.Requests
 	}
 
-	if v == selected && hasLeft(e) {
-		b.left += e.Requests
+	if v == selected && clientDisconnected(e) {
+		b.disconnected += e.Requests
 	}
 }
 
@@ -120,7 +120,7 @@ func (b *Builder) rowOf(e *audit.Event) *tally {
 		row = b.row(Label{Name: q.Filter.Endpoint})
 	default:
 		request := endpoint.Request{Method: e.Method, Path: e.Path, Route: e.Route}
-		row = b.endpoints.Row(request, isDoubtful(e) && q.hidesUnknownPaths())
+		row = b.endpoints.Row(request, isSuspect(e) && q.hidesUnknownPaths())
 	}
 
 	if row == nil {
@@ -161,8 +161,8 @@ func (b *Builder) Report(source Source) *Report {
 	r := &Report{
 		By: b.question.By, Caveats: b.caveats(source, found.UnknownIsVague),
 		rows: b.rows, minutes: b.minutes, start: cmp.Or(source.ReadBackTo, b.question.Filter.Since), end: source.End,
-		isCut:        !source.ReadBackTo.IsZero(),
-		hasSuccesses: b.reading.omits(source) == "", isOfOneStatus: b.question.Filter.Status != 0,
+		isTruncated:  !source.ReadBackTo.IsZero(),
+		hasSuccesses: b.reading.omits(source) == "", hasStatusFilter: b.question.Filter.Status != 0,
 		hasSampled: b.sampled > 0, countsSampled: !NeedsDetails(b.question.Filter),
 	}
 
@@ -192,16 +192,16 @@ func (b *Builder) caveats(source Source, unknownIsVague bool) (all []string) {
 	omits := b.reading.omits(source)
 	addIf(source.OmitsAll, "%s", omits)
 	addIf(omits != "" && !source.OmitsAll, "%s Until then, there are only counts of errors, and no latencies, shares or peaks.", omits)
-	all = append(all, b.reading.successes.doubts(source)...)
+	all = append(all, b.reading.successes.caveats(source)...)
 	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", humanize.Quantity(b.sampled, "request"), UseTheLog)
 	all = slices.Concat(all, source.Losses)
 
 	addIf(b.unfiltered > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", humanize.Quantity(b.unfiltered, "request"))
 	addIf(b.unfilteredStreams > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", humanize.Quantity(b.unfilteredStreams, "stream"))
-	addIf(b.left > 0, "In a flood, the client disconnected during %s. The summaries have no times, so these may have failed too.", humanize.Quantity(b.left, "request"))
+	addIf(b.disconnected > 0, "In a flood, the client disconnected during %s. The summaries have no times, so these may have failed too.", humanize.Quantity(b.disconnected, "request"))
 	addIf(b.reading.withoutPlan > 0, "%s", b.reading.withoutPlanText())
 	addIf(b.rows[furtherRows] != nil, "There are too many rows, so the rest are grouped under %s. Add a filter.", furtherRows.Name)
-	addIf(b.isChartCut, "There are too many minutes, so the charts leave some out. Choose a shorter time range.")
+	addIf(b.isChartTruncated, "There are too many minutes, so the charts leave some out. Choose a shorter time range.")
 	addIf(unknownIsVague, "There are too many unknown paths, so %s may have errors of known endpoints. Add a filter.", unknownPaths.Name)
 	return all
 }

@@ -16,11 +16,11 @@ type durations struct {
 func (d *durations) add(ms MS, requestID string) {
 	d.histogram.observe(ms)
 	d.micros += int64(math.Round(float64(ms) * 1000))
-	d.noteLong(ms, requestID)
+	d.updateLongest(ms, requestID)
 }
 
-// noteLong keeps the longest duration. The id decides a tie, so that the order of events doesn't.
-func (d *durations) noteLong(ms MS, requestID string) {
+// updateLongest keeps the longest duration. The id decides a tie, so that the order of events doesn't.
+func (d *durations) updateLongest(ms MS, requestID string) {
 	if ms > d.longest || (ms == d.longest && requestID > d.longestID) {
 		d.longest = ms
 		d.longestID = strings.Clone(requestID) // otherwise it would keep the whole event
@@ -30,7 +30,7 @@ func (d *durations) noteLong(ms MS, requestID string) {
 func (d *durations) merge(from *durations) {
 	d.histogram.merge(from.histogram.counts)
 	d.micros += from.micros
-	d.noteLong(from.longest, from.longestID)
+	d.updateLongest(from.longest, from.longestID)
 }
 
 func (d *durations) count() int64 { return d.histogram.sum() }

@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// fewestFailures is the number of failures from which they're worth a sentence.
-const fewestFailures = 10
+// minFailures is the number of failures from which they're worth a sentence.
+const minFailures = 10
 
 // FailureStatuses are the statuses that a failed request can have, for [audit.Query.AnyStatus].
 var FailureStatuses = []int{5, eventcode.StatusClientLeft, http.StatusMisdirectedRequest}
@@ -54,7 +54,7 @@ func (f *Failures) addSummary(e *audit.Event) {
 	case hasFailed(e) && len(f.ignoredRoutes) == 0:
 		f.total += e.Requests
 		f.lacksPaths = true
-	case hasFailed(e), hasLeft(e):
+	case hasFailed(e), clientDisconnected(e):
 		f.lacksRequests = true
 	}
 }
@@ -69,7 +69,7 @@ type SearchedEvents struct {
 // Sentence returns a text like "In the last 5 minutes, 148 requests failed; 140 of them were POST /pay.", or "" if only a few
 // have failed. Afterwards, the Failures can't be used.
 func (f *Failures) Sentence(s SearchedEvents) string {
-	if f.total < fewestFailures {
+	if f.total < minFailures {
 		return ""
 	}
 

@@ -83,7 +83,7 @@ func (r *reading) check(e *audit.Entry) verdict {
 	if isRequest { // a stream that the gateway has ended is recorded with the setting errors too
 		r.successes.note(e)
 	}
-	if r.needsPlan && isOf090(&e.Event) && e.ProjectID != "" {
+	if r.needsPlan && predatesPlans(&e.Event) && e.ProjectID != "" {
 		anyPlan := r.filter
 		anyPlan.Plan = ""
 		if anyPlan.Matches(e) {

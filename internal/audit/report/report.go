@@ -18,13 +18,13 @@ type Report struct {
 	minutes map[int32]*tally
 	total   tally
 
-	start, end time.Time // the span that was searched; either may be zero
-	isCut      bool      // true if the search has stopped at start, before it had read all
+	start, end  time.Time // the span that was searched; either may be zero
+	isTruncated bool      // true if the search has stopped at start, before it had read all
 
-	hasSuccesses  bool // false if only errors were recorded
-	isOfOneStatus bool // true with a filter on the status
-	hasSampled    bool // true if summaries stand for requests without a credential
-	countsSampled bool // true if the total has those requests
+	hasSuccesses    bool // false if only errors were recorded
+	hasStatusFilter bool // true with a filter on the status
+	hasSampled      bool // true if summaries stand for requests without a credential
+	countsSampled   bool // true if the total has those requests
 }
 
 // Row is a row of a report. A figure that the events don't give is Unknown.
@@ -213,7 +213,7 @@ func (r *Report) row(label Label, t *tally) Row {
 	}
 
 	row.Peak = t.minutes.highest()
-	if !r.isOfOneStatus { // otherwise "100 %" would read as if every request failed
+	if !r.hasStatusFilter { // otherwise "100 %" would read as if every request failed
 		row.FailedShare = shareOf(t.failed, t.requests)
 	}
 

@@ -29,7 +29,7 @@ func (r *Report) Steps(limit int32) (steps []Step) {
 	}
 
 	first := minutes[0]
-	if r.isCut { // a chart has to tell the minutes without events from those that weren't read
+	if r.isTruncated { // a chart has to tell the minutes without events from those that weren't read
 		first = searchedFrom
 	}
 	last := r.lastMinute(first, minutes[len(minutes)-1])

@@ -59,7 +59,7 @@ func TestStreams_NeverCountAsRequests(t *testing.T) {
 	}
 
 	failures := NewFailures(nil)
-	for range fewestFailures {
+	for range minFailures {
 		failures.Add(entry(failedStream))
 	}
 	if sentence := failures.Sentence(SearchedEvents{}); sentence != "" {

@@ -20,7 +20,7 @@ type successes struct {
 	all, succeeded Period // times of the responses within the span
 
 	// With GATEWAY_AUDIT_STRICT, the log has the successes of customers even with errors. Only a stranger's shows all.
-	isStrict, hasStrangers bool
+	isStrict, hasAnonymous bool
 }
 
 // Period is the first and the last of some times. It's zero if there are none.
@@ -50,7 +50,7 @@ func (s *successes) note(e *audit.Entry) {
 	s.all.Add(end)
 	if isSuccess {
 		s.succeeded.Add(end)
-		s.hasStrangers = s.hasStrangers || e.ProjectID == "" || e.CredentialKind == string(auth.Anon)
+		s.hasAnonymous = s.hasAnonymous || e.ProjectID == "" || e.CredentialKind == string(auth.Anon)
 	}
 }
 
@@ -59,14 +59,14 @@ func (s *successes) noteFirstLine(e *audit.Entry) { s.isStrict = s.isStrict || s
 const onlyCustomers = "The files contain only customers' successful requests, as GATEWAY_AUDIT_STRICT writes them. Unless GATEWAY_AUDIT_FORWARDED " +
 	"was all, the figures exclude those without a credential or with an anon key."
 
-// doubts returns a sentence for each part of the span in which either all requests failed, or successes weren't recorded.
-func (s *successes) doubts(source Source) (all []string) {
+// caveats returns a sentence for each part of the span in which either all requests failed, or successes weren't recorded.
+func (s *successes) caveats(source Source) (all []string) {
 	switch {
 	case !source.IsFiles, !s.hasAny, s.all.isEmpty():
 		return nil
 	case s.succeeded.isEmpty():
 		return []string{"The files have successes only outside this time range. The figures are right only if GATEWAY_AUDIT_FORWARDED was all during it."}
-	case s.isStrict && !s.hasStrangers:
+	case s.isStrict && !s.hasAnonymous:
 		all = append(all, onlyCustomers)
 	}
 

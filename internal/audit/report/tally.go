@@ -22,7 +22,7 @@ type tally struct {
 
 func (t *tally) add(e *audit.Event) {
 	if endsStream(e) {
-		t.ofStreams().add(e)
+		t.ensureStreams().add(e)
 	}
 	if isEndEvent(e) {
 		return
@@ -91,11 +91,11 @@ func (t *tally) merge(from *tally) {
 	t.waits.merge(from.waits.counts)
 
 	if from.streams != nil {
-		t.ofStreams().merge(from.streams)
+		t.ensureStreams().merge(from.streams)
 	}
 }
 
-func (t *tally) ofStreams() *streamTally {
+func (t *tally) ensureStreams() *streamTally {
 	if t.streams == nil {
 		t.streams = &streamTally{}
 	}
