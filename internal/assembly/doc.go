@@ -1,5 +1,6 @@
-// Package assembly builds a gateway from its parts, and closes them again. The root package is its public API.
+// Package assembly wires a gateway's components together and shuts them down. The root package is its public API.
 //
-// Start at open in gateway.go, which opens each part after those that it needs. Each other file connects one part.
-// health.go has the one list of problems that /readyz, /gateways, the console and gateway status read.
+// Start reading at Gateway.open in gateway.go, which opens the components in dependency order. The other files each
+// wire up one component. health.go builds the single list of problems used by /readyz, /gateways, the console and the
+// gateway status command.
 package assembly

@@ -11,7 +11,7 @@ func (g *Gateway) watchMounts() {
 	g.closeLater(g.mounts)
 }
 
-// mountProblems returns a problem for each file that is mounted on its own, and was replaced.
+// mountProblems returns a problem for each single-file mount that is stale because its source was replaced.
 func (g *Gateway) mountProblems() (all []health.Problem) {
 	for _, source := range g.mounts.Stale() {
 		all = append(all, health.MountStale.About(source.Setting, source.Path+" is mounted on its own, and still has the old content"))

@@ -13,10 +13,10 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// maxLoggedChanges is how many changes the log lists for a reload, each of limits, revoked keys, IP lists and routes.
+// maxLoggedChanges caps the changes logged per reload in each category: limits, revoked keys, IP lists and routes.
 const maxLoggedChanges = 20
 
-// truncateChanges returns as many changes as the log lists, and a note if there are more.
+// truncateChanges returns the first maxLoggedChanges changes, followed by "and more" if any were omitted.
 func truncateChanges(all []string) []string {
 	if len(all) <= maxLoggedChanges {
 		return all
@@ -24,8 +24,8 @@ func truncateChanges(all []string) []string {
 	return append(all[:maxLoggedChanges], "and more")
 }
 
-// limitChanges describes the changes of the default, then those of plans, then those of projects. It names each change
-// where the file has it, and not again for each plan and project that inherits it. It may stop once the log has enough.
+// limitChanges describes changes to default, plan and project limits, in that order. Each change is listed where it's
+// defined, not for every plan and project that inherits it. It may stop early once it exceeds maxLoggedChanges.
 func limitChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
 	note := func(owner string, changes []string) {
 		for _, change := range changes {
@@ -53,7 +53,7 @@ func limitChanges(before, after *policy.Policy, projects []uuid.UUID) (all []str
 	return all
 }
 
-// planLimits returns the limits of a plan, or of the default if the name is empty, with those that it has on routes.
+// planLimits returns the named plan's limits, including its per-route limits. An empty name selects the default.
 func planLimits(p *policy.Policy, name string) []policy.Explanation {
 	limits := p.ExplainPlan(name)
 	for _, limit := range p.ExplainRouteLimits(name) {
@@ -63,10 +63,10 @@ func planLimits(p *policy.Policy, name string) []policy.Explanation {
 	return limits
 }
 
-// projectChanges describes the changes of a project's plan and of its own limits.
+// projectChanges describes changes to a project's plan and its own limits.
 func projectChanges(before, after *policy.Policy, id uuid.UUID) (changes []string) {
 	was, is := before.Project(id), after.Project(id)
-	if was.Line == 0 && is.Line == 0 { // the file has nothing about it
+	if was.Line == 0 && is.Line == 0 { // not listed in either version of the file
 		return nil
 	}
 
@@ -79,7 +79,7 @@ func projectChanges(before, after *policy.Policy, id uuid.UUID) (changes []strin
 	return changes
 }
 
-// changedLimits describes the limits whose values differ, and which a source sets in at least one of the two versions.
+// changedLimits describes the limits whose values changed. It considers only those set by source in either version.
 func changedLimits(before, after []policy.Explanation, source string) (changes []string) {
 	type versions struct{ was, is policy.Explanation }
 	byField := map[string]versions{}
@@ -108,8 +108,8 @@ func projectLabel(before, after *policy.Policy, id uuid.UUID) string {
 	return "project " + id.String()
 }
 
-// revocationChanges names the keys that were added to a project's revoked_keys, or removed from them. It may stop once the
-// log has enough.
+// revocationChanges lists the keys added to or removed from each project's revoked_keys. It may stop early once it
+// exceeds maxLoggedChanges.
 func revocationChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
 	for _, id := range projects {
 		if len(all) > maxLoggedChanges {
@@ -117,7 +117,7 @@ func revocationChanges(before, after *policy.Policy, projects []uuid.UUID) (all 
 		}
 
 		note := func(change string, in, notIn policy.Project) {
-			for _, key := range in.RevokedIDs() { // those never have a pasted key
+			for _, key := range in.RevokedIDs() { // safe to log, even if a full key was pasted into the policy
 				if !notIn.Revoked(key) {
 					all = append(all, fmt.Sprintf("%s: %s %.200s", projectLabel(before, after, id), change, key))
 				}
@@ -131,7 +131,7 @@ func revocationChanges(before, after *policy.Policy, projects []uuid.UUID) (all 
 	return all
 }
 
-// routeChanges names the routes that were added or changed, in the order of the file, and then the removed ones.
+// routeChanges lists added and changed routes in file order, followed by removed routes.
 func routeChanges(before, after *policy.Policy) (changes []string) {
 	remaining := map[string]policy.Route{}
 	for _, route := range before.Routes() {
@@ -141,7 +141,7 @@ func routeChanges(before, after *policy.Policy) (changes []string) {
 	for _, route := range after.Routes() {
 		was, existed := remaining[route.Prefix]
 		delete(remaining, route.Prefix)
-		was.Line = route.Line // a route that has only moved is the same
+		was.Line = route.Line // ignore the route's position in the file
 		if isSameList(was.AllowedIPs.Value, route.AllowedIPs.Value) {
 			was.AllowedIPs.Value = route.AllowedIPs.Value
 		}

@@ -10,8 +10,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// ipListChanges names the entries that were added to a list of IP addresses, or removed from it. It may stop once the log
-// has enough.
+// ipListChanges lists the entries added to or removed from each IP list. It may stop early once it exceeds maxLoggedChanges.
 func ipListChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
 	note := func(list string, was, is *policy.IPList) {
 		if len(all) > maxLoggedChanges || isSameList(was, is) {
@@ -42,7 +41,7 @@ func ipListChanges(before, after *policy.Policy, projects []uuid.UUID) (all []st
 	return all
 }
 
-// ownLists returns the allowed_ips of the routes that don't inherit theirs, by prefix.
+// ownLists returns the allowed_ips lists that routes define rather than inherit, keyed by route prefix.
 func ownLists(p *policy.Policy) map[string]*policy.IPList {
 	lists := map[string]*policy.IPList{}
 	for _, route := range p.Routes() {
@@ -53,7 +52,7 @@ func ownLists(p *policy.Policy) map[string]*policy.IPList {
 	return lists
 }
 
-// entriesNotIn returns the entries of a list that another one lacks.
+// entriesNotIn returns the entries of list that aren't in other.
 func entriesNotIn(list, other *policy.IPList) []netip.Prefix {
 	known := map[netip.Prefix]bool{}
 	for _, entry := range other.Entries() {
@@ -62,5 +61,6 @@ func entriesNotIn(list, other *policy.IPList) []netip.Prefix {
 	return slices.DeleteFunc(slices.Clone(list.Entries()), func(entry netip.Prefix) bool { return known[entry] })
 }
 
-// isSameList is much faster than reflect.DeepEqual, which matters if many routes or projects share a long list.
+// isSameList reports whether a and b are equal. It's much faster than reflect.DeepEqual, which matters when many routes
+// or projects share a long list.
 func isSameList(a, b *policy.IPList) bool { return slices.Equal(a.Entries(), b.Entries()) }

@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	ignoredScopeWarningTTL = 15 * time.Minute // how long status warns after the last use of such a key
-	maxLoggedScopes        = 20               // keys per hour; many providers give each token a new id
+	ignoredScopeWarningTTL = 15 * time.Minute // how long the status report warns after a key's scope was last ignored
+	maxLoggedScopes        = 20               // keys logged per hour; many providers give each token a new ID
 )
 
-// ignoredScopes warns about keys in use whose scope claim doesn't limit them. The zero value is ready for use.
+// ignoredScopes warns when a key is used whose scope claim is ignored. The zero value is ready to use.
 type ignoredScopes struct {
 	mu          sync.Mutex
 	lastUse     time.Time
@@ -41,7 +41,7 @@ func (s *ignoredScopes) recordUse(key scopedKey, at time.Time) (shouldLog bool) 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if at.After(s.lastUse) { // a long request is verified again, with the time of its arrival
+	if at.After(s.lastUse) { // long-running requests are reverified with their original arrival time
 		s.lastUse = at
 	}
 	if at.Sub(s.loggedSince) >= time.Hour {
@@ -56,7 +56,8 @@ func (s *ignoredScopes) recordUse(key scopedKey, at time.Time) (shouldLog bool) 
 	return true
 }
 
-// warnings leaves the keys out, so that status can join the same text of several gateways.
+// warnings returns a warning if a key's scope was ignored recently. It doesn't identify the key, so that the status
+// report can merge identical warnings from different gateways.
 func (s *ignoredScopes) warnings() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

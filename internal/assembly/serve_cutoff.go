@@ -8,18 +8,18 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// This file ends the requests that have outlasted the shutdown timeout. A stream is charged and audited when it ends, so
-// that has to happen before the records are closed. If a request is still unbilled then, the usage gets a gap; see
-// usage.Meter.Close.
+// This file cancels requests that outlast the shutdown timeout. Streams are charged and audited when they end, so they
+// must end before the records are closed. A request that is still unbilled at that point is recorded as a usage gap;
+// see usage.Meter.Close.
 
 const (
-	cutOffTime         = 500 * time.Millisecond // time for all requests to end
-	maxCutOffTime      = 5 * time.Second        // the same for those with a bill or an end event, while they become fewer
-	cutOffPollInterval = 10 * time.Millisecond  // time between two checks
-	cutOffStall        = cutOffTime / 2         // time for which an HTTP/2 connection may accept no data
+	cutOffTime         = 500 * time.Millisecond // how long to wait for all requests to end
+	maxCutOffTime      = 5 * time.Second        // limit for pending charges and end events, as long as they make progress
+	cutOffPollInterval = 10 * time.Millisecond  // time between checks
+	cutOffStall        = cutOffTime / 2         // how long an HTTP/2 connection may block writes before it's reset
 )
 
-// cutOff cancels the forwarded requests, and waits until they're billed and audited.
+// cutOff cancels forwarded requests and waits for them to be billed and audited.
 func (g *Gateway) cutOff(clients *clientconn.Listener) {
 	ctx, cancel := context.WithTimeout(context.Background(), maxCutOffTime)
 	defer cancel()
@@ -34,7 +34,7 @@ func (g *Gateway) cutOff(clients *clientconn.Listener) {
 		return
 	}
 
-	// A request that was already waiting for the store at the cut-off needs up to the store's timeout.
+	// A request that was already waiting on the store when it was canceled may take up to StoreTimeout to end.
 	waitWhileDecreasing(ctx, max(cutOffTime, g.settings.StoreTimeout), func() int {
 		g.cancelForwarded(clients)
 		return g.unrecorded()
@@ -42,15 +42,15 @@ func (g *Gateway) cutOff(clients *clientconn.Listener) {
 	g.cutOffEnd.Store(new(time.Now()))
 }
 
-// awaitConnections cancels the forwarded requests, and waits until all connections are closed, for at most cutOffTime. That
-// includes those of lock requests that have arrived at the last moment.
+// awaitConnections cancels forwarded requests and waits up to cutOffTime for all connections to close, including those
+// serving last-minute lock requests.
 func (g *Gateway) awaitConnections(ctx context.Context, clients *clientconn.Listener) {
 	ctx, cancel := context.WithTimeout(ctx, cutOffTime)
 	defer cancel()
 
 	for {
 		if g.proxy != nil {
-			g.cancelForwarded(clients) // again each time, because a request that was still being admitted may have begun its exchange
+			g.cancelForwarded(clients) // cancel on every pass to catch requests that were still being admitted
 		}
 		if open, _ := clients.Stats(); open == 0 || !wait.Sleep(ctx, cutOffPollInterval) {
 			break
@@ -58,21 +58,21 @@ func (g *Gateway) awaitConnections(ctx context.Context, clients *clientconn.List
 	}
 
 	if g.proxy != nil {
-		g.proxy.Drain(ctx) // an exchange can outlast its connection
+		g.proxy.Drain(ctx) // an upstream request can outlive its client connection
 	}
 }
 
-// cancelForwarded cancels the forwarded requests. Those on a stalled HTTP/2 connection can end only with that connection. It's
-// reset afterwards, so that their end events name the shutdown and not the client.
+// cancelForwarded cancels forwarded requests, then resets stalled HTTP/2 connections, whose requests can't end
+// otherwise. Canceling first makes their end events blame the shutdown rather than the client.
 func (g *Gateway) cancelForwarded(clients *clientconn.Listener) {
 	g.proxy.Cancel()
 	clients.ResetStalledHTTP2(cutOffStall)
 }
 
-// unrecorded returns the number of charges and end events that are still to come.
+// unrecorded returns the number of pending charges and end events.
 func (g *Gateway) unrecorded() int { return g.records.Usage.Unbilled() + g.proxy.OpenStreams() }
 
-// waitWhileDecreasing waits until count returns 0, it hasn't fallen for stallTimeout, or ctx ends.
+// waitWhileDecreasing blocks until count returns 0, count fails to decrease for stallTimeout, or ctx is done.
 func waitWhileDecreasing(ctx context.Context, stallTimeout time.Duration, count func() int) {
 	fewest := count()
 	fellAt := time.Now()
@@ -85,8 +85,9 @@ func waitWhileDecreasing(ctx context.Context, stallTimeout time.Duration, count 
 	}
 }
 
-// closingStart returns the time from which the deadlines for closing the audit log count. That's the end of the shutdown
-// timeout, unless the cut-off has taken longer than cutOffTime. The last end events then still get their time.
+// closingStart returns the base time for the audit log's close deadlines. This is normally the shutdown deadline. If
+// cutOff waited past it for charges or end events, it's the end of that wait, so that the last events still have time
+// to be written.
 func (g *Gateway) closingStart() time.Time {
 	if end := g.cutOffEnd.Load(); end != nil && end.After(g.shutdownEnd()) {
 		return *end

@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 )
 
-// onlyWithServe explains a warning of embeddedWarnings.
+// onlyWithServe is the explanation used by embeddedWarnings.
 const onlyWithServe = "has no effect on Handler, Guard and GuardFor, because your app serves their requests; it applies only to Serve"
 
 // embeddedWarnings returns a warning for each setting and field that needs the gateway's own listener.
@@ -29,7 +29,7 @@ func (g *Gateway) embeddedWarnings(p *policy.Policy) (warnings []string) {
 	return warnings
 }
 
-// warnAboutEmbedding logs embeddedWarnings once, when an app first takes a handler.
+// warnAboutEmbedding logs embeddedWarnings the first time the app creates a handler or guard.
 func (g *Gateway) warnAboutEmbedding() {
 	g.warnEmbedded.Do(func() { g.warn(g.embeddedWarnings(g.currentPolicy())) })
 }

@@ -1,4 +1,4 @@
-// Package build says which version of the gateway is running, and in which process.
+// Package build identifies the running gateway's version and process.
 package build
 
 import (
@@ -14,14 +14,14 @@ import (
 
 const module = "github.com/project-locks/gateway"
 
-// next is the number of the next release. deploy/version reads the same file.
+// next is the version number of the next release. deploy/version reads the same file.
 //
 //go:embed next.txt
 var next string
 
-// Version is the version of the gateway's module, whether that is the main module or a dependency. It looks like 0.5.0
-// for a release, and like 0.5.0-dev.g1234abc for a commit before that release. If a version was set at link time, the
-// gateway command stores it here when it starts.
+// Version is the gateway module's version, whether it's the main module or a dependency: for example, 0.5.0 for a
+// release or 0.5.0-dev.g1234abc for a commit leading up to it. The gateway command overwrites it at startup if a
+// version was set at link time.
 var Version = version(info())
 
 var (
@@ -51,7 +51,7 @@ func version(info *debug.BuildInfo) string {
 	return text
 }
 
-// moduleVersion returns what Go has recorded as the version of the gateway's module, or "".
+// moduleVersion returns the gateway module's version from the build info, or "".
 func moduleVersion(info *debug.BuildInfo) string {
 	for _, m := range append(info.Deps, &info.Main) {
 		if m.Path == module && m.Replace == nil {
@@ -61,7 +61,7 @@ func moduleVersion(info *debug.BuildInfo) string {
 	return ""
 }
 
-// revision returns the commit that Go has recorded, or "".
+// revision returns the commit hash from the build info, or "".
 func revision(info *debug.BuildInfo) (hash string, modified bool) {
 	settings := map[string]string{}
 	for _, setting := range info.Settings {
@@ -93,7 +93,7 @@ func commit(info *debug.BuildInfo, version string) string {
 	return cmp.Or(hash, "unknown")
 }
 
-// Program returns the path and the version of the main module, or "" if that is the gateway's own.
+// Program returns the main module's path and version, or "" if the main module is the gateway itself.
 func Program() string {
 	switch main := info().Main; main.Path {
 	case module, "":

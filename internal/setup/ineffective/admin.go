@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// OpenAdmin is the warning about an admin listener that other machines can use without a password.
+// OpenAdmin is the warning for an admin listener that is reachable from other machines without a password.
 const OpenAdmin = "GATEWAY_ADMIN_ADDR: the admin listener isn't on loopback and has no password, so anyone who reaches it can " +
 	"read all locks and the audit history; set GATEWAY_ADMIN_PASSWORD_FILE"
 

@@ -7,8 +7,8 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// certificates warns about settings for automatic certificates that have no effect, and about gateways that can't share
-// their certificates although their store suggests that there are several.
+// certificates warns about ACME settings that have no effect. It also warns if the store suggests a multi-gateway
+// deployment but certificates can't be shared.
 func (f *finder) certificates() {
 	if len(f.Domains) == 0 {
 		f.variables("GATEWAY_DOMAINS isn't set", "GATEWAY_ACME_")
@@ -26,10 +26,10 @@ func (f *finder) certificates() {
 	}
 }
 
-// HTTPSSettings returns the names of the settings for automatic certificates and redirects that are set.
+// HTTPSSettings returns the names of the automatic certificate and redirect settings that are set in s.
 func HTTPSSettings(s configs.Settings) (names []string) {
 	for _, set := range s.LogValue().Group() {
-		// GATEWAY_DOMAINS gives the redirect address a default, so the user may not have set that address.
+		// With GATEWAY_DOMAINS, the redirect address may be a default rather than something the user set.
 		isOwnRedirect := set.Key == "GATEWAY_REDIRECT_ADDR" && len(s.Domains) == 0
 		if set.Key == "GATEWAY_DOMAINS" || strings.HasPrefix(set.Key, "GATEWAY_ACME_") || isOwnRedirect {
 			names = append(names, set.Key)

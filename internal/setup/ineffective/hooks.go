@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// Hooks returns warnings about a policy that doesn't fit the hooks of the program that serves it. filters has the names of
-// that program's filters. A check of the policy alone can't know them, so [All] leaves these warnings out.
+// Hooks returns warnings about mismatches between p and the embedding program's hooks. filters lists the program's
+// filter names. [All] omits these warnings because the names can't be determined from the policy alone.
 func Hooks(s configs.Settings, p *policy.Policy, filters []string, findsCredentials bool) []string {
 	hasFilters := len(filters) > 0 || p.Sets("filters")
 	if !hasFilters && !findsCredentials {
@@ -32,7 +32,7 @@ func Hooks(s configs.Settings, p *policy.Policy, filters []string, findsCredenti
 	return f.warnings
 }
 
-// MissingFilters returns only those warnings of [Hooks] that are about filters which the program lacks.
+// MissingFilters is like [Hooks] but warns only about filters that the program doesn't define.
 func MissingFilters(s configs.Settings, p *policy.Policy, filters []string) []string {
 	f := finder{Settings: s, policy: p}
 	f.missingFilters(forwardingRoutes(s, p), filters)
@@ -43,7 +43,7 @@ func forwardingRoutes(s configs.Settings, p *policy.Policy) []*routing.Route {
 	return slices.DeleteFunc(slices.Clone(routing.New(s, p).Routes()), func(r *routing.Route) bool { return !r.Forwards() })
 }
 
-// missingFilters warns once about each filter that the routes name, but the program lacks.
+// missingFilters warns once for each filter that a route uses but the program doesn't define.
 func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
 	advice := "add it to the program's Filters, or correct the name"
 	if len(filters) == 0 {

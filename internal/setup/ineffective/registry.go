@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routekey"
 )
 
-// registry warns about routes that the registry's calls hide.
+// registry warns about routes that are shadowed by the registry endpoints.
 func (f *finder) registry() {
 	if f.Registry.Scheme == "" {
 		return

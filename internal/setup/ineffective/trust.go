@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// forwardedHeaders lists the headers that the gateway believes from a trusted proxy even if
-// GATEWAY_TRUSTED_HEADERS lacks them. gain says what a visitor can do if the proxy doesn't overwrite the header.
+// forwardedHeaders lists the headers accepted from a trusted proxy even if they aren't in GATEWAY_TRUSTED_HEADERS. risk
+// describes what a client can do if the proxy doesn't overwrite the header.
 var forwardedHeaders = []struct{ name, risk string }{
 	{"X-Forwarded-For", "choose its address, and evade its limit"},
 	{"X-Forwarded-Proto", "choose the scheme that the API sees"},
@@ -30,7 +30,7 @@ func (f *finder) trust() {
 	case hasProxies:
 		f.warnAboutHeaders("not set, so clients can send the API headers like X-Real-IP and X-Forwarded-User through a trusted proxy; " +
 			"list the headers that it sets, like X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host")
-	case trustsAHeader: // a minus removes its header, which needs no proxy
+	case trustsAHeader: // entries starting with "-" only strip a header, which works without a proxy
 		f.warnAboutHeaders("no proxy is trusted, so these headers never reach the API; set GATEWAY_TRUSTED_PROXIES, " +
 			"or put a minus before each header that should only be removed")
 	}
@@ -41,8 +41,8 @@ func (f *finder) trust() {
 	}
 }
 
-// forwardedHeaders warns about each X-Forwarded header that the gateway believes although GATEWAY_TRUSTED_HEADERS
-// doesn't list it. It also warns if limits per caller can't tell visitors apart, because X-Forwarded-For is ignored.
+// forwardedHeaders warns about each X-Forwarded header that is trusted without being listed in GATEWAY_TRUSTED_HEADERS.
+// It also warns if per-caller limits can't tell clients apart because X-Forwarded-For is ignored.
 func (f *finder) forwardedHeaders() {
 	for _, header := range forwardedHeaders {
 		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })
@@ -63,7 +63,7 @@ func (f *finder) warnAboutHeaders(text string) {
 	f.warnings = append(f.warnings, "GATEWAY_TRUSTED_HEADERS: "+text)
 }
 
-// proxyProtocol warns about settings with which a client could send a PROXY header of its own.
+// proxyProtocol warns about settings that would let a client forge a PROXY header.
 func (f *finder) proxyProtocol() {
 	switch {
 	case len(f.ProxyProtocolFrom) == 0:

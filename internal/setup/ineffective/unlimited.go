@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// openByDefault warns about each route at which a client escapes the policy's limits by sending no credential, if only the
-// default of GATEWAY_PROXY_AUTH allows that. It takes the routes that forward requests.
+// openByDefault warns about each route where a client can bypass the limits by omitting its credential, solely because
+// GATEWAY_PROXY_AUTH defaults to optional. routes must contain only forwarding routes.
 func (f *finder) openByDefault(routes []*routing.Route) {
 	isDefault := f.ProxyAuthUnset && f.ProxyAuth == configs.ProxyAuthOptional
 	if !isDefault || !f.setsLimit(limitdef.Limit.IsForAPI) {
@@ -22,7 +22,7 @@ func (f *finder) openByDefault(routes []*routing.Route) {
 	for _, r := range routes {
 		switch {
 		case r.Given.Auth != "", r.IPRequestsPerMinute.Value > 0:
-		case r.Cost > 0, r.IsLimited(): // routeTerms has warned, and auth: optional doesn't end that warning
+		case r.Cost > 0, r.IsLimited(): // covered by avoidableLimits, whose warning auth: optional wouldn't silence
 		case r.Prefix == "":
 			f.warnings = append(f.warnings, f.policy.Warning(0, "paths without a route",
 				why+"add the route / with auth: required, or with auth: optional if that is intended, or set GATEWAY_PROXY_AUTH"))
@@ -34,15 +34,16 @@ func (f *finder) openByDefault(routes []*routing.Route) {
 	f.truncate(before, "routes")
 }
 
-// uninheritedRootLimit warns about each route that reads a credential and has no limit, although / has one. The limit of / looks
-// like one for the whole API, but limits and limit_groups aren't inherited. It takes the routes that forward requests.
+// uninheritedRootLimit warns about each authenticating route that has no limit when the "/" route has one. A limit on
+// "/" appears to cover the whole API, but limits and limit_groups aren't inherited. routes must contain only forwarding
+// routes.
 func (f *finder) uninheritedRootLimit(routes []*routing.Route) {
 	root := slices.IndexFunc(routes, func(r *routing.Route) bool { return r.Prefix == "/" })
 	if root < 0 {
 		return
 	}
 
-	var plans [][]limitdef.Limit // the limits on all routes, for each plan that limits /
+	var plans [][]limitdef.Limit // the API-wide limits of each plan that limits "/"
 	for _, plan := range append(f.policy.Plans(), "") {
 		limitsRoot := func(l policy.RouteExplanation) bool { return routes[root].IsLimitedAs(l.Scope) }
 		if slices.ContainsFunc(f.policy.ExplainRouteLimits(plan), limitsRoot) {
@@ -63,7 +64,7 @@ func (f *finder) uninheritedRootLimit(routes []*routing.Route) {
 	f.truncate(before, "routes")
 }
 
-// limitsOnAllRoutes returns the limits that a plan has for a project's or a caller's requests to the whole API.
+// limitsOnAllRoutes returns a plan's API-wide limits, both per project and per caller.
 func (f *finder) limitsOnAllRoutes(plan string) (limits []limitdef.Limit) {
 	for _, e := range f.policy.ExplainPlan(plan) {
 		limit := limitdef.Of(e.Field)
@@ -74,7 +75,7 @@ func (f *finder) limitsOnAllRoutes(plan string) (limits []limitdef.Limit) {
 	return limits
 }
 
-// counts reports whether a limit on all routes takes anything for the requests of a route.
+// counts reports whether requests to r count against the API-wide limit l.
 func counts(l limitdef.Limit, r *routing.Route) bool {
 	isFree := l.Unit == limitdef.Credits && r.Cost == 0
 	isUnbilled := l.Period >= limitdef.Day && r.Unbilled

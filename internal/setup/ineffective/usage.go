@@ -5,7 +5,7 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// UsageInMemory returns the warnings about a policy for a gateway that keeps usage in its memory.
+// UsageInMemory returns the warnings that apply to p when usage is kept only in memory.
 func UsageInMemory(p *policy.Policy) (warnings []string) {
 	for _, name := range limitdef.OnUsage {
 		if p.Sets(name) {

@@ -1,3 +1,3 @@
-// Package input reads what people type or save, and tolerates the usual accidents. It handles text files in any
-// encoding that editors use, settings with quotes or comments left over from an env file, durations, and misspelled words.
+// Package input parses human-written input and tolerates common mistakes. It handles the text encodings that editors
+// use, quotes and comments left over from env files, durations, and misspelled words.
 package input

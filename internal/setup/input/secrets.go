@@ -21,7 +21,7 @@ var (
 		pattern *regexp.Regexp
 	}{
 		{"an htpasswd entry or a hash", regexp.MustCompile(`^([\w.@-]+:)?(\$(2[abxy]|apr1|argon2\w*|[156y])\$|\{[A-Z0-9]+\})`)},
-		{"a comment", regexp.MustCompile(commentMark + `[A-Z]?[a-z\d_.,:/-]+\W*$|^[!%']\s`)}, // it could also be a password that someone chose
+		{"a comment", regexp.MustCompile(commentMark + `[A-Z]?[a-z\d_.,:/-]+\W*$|^[!%']\s`)}, // ambiguous: could also be a human-chosen password
 		{"an assignment", regexp.MustCompile(`^(export +)?([A-Z][A-Z_]{2,}|[a-z][a-z_]{2,})(=[^=]| += |: )`)},
 		{"a user name with a password", regexp.MustCompile(`^[a-z][a-z0-9._@-]{2,31}:\S`)},
 		{"JSON, YAML or INI", regexp.MustCompile(`^(\{ *("|$)|[][}],?$|\[["\w ]+\]$|"\w+" *:|- |\w+:$)`)},
@@ -43,8 +43,8 @@ func OtherFormat(line string) string {
 	return ""
 }
 
-// unexpanded matches fewer values than [CheckLiteral] rejects, because a random secret may contain any characters.
+// unexpanded is narrower than the check in [CheckLiteral], because a random secret may contain any character.
 var unexpanded = regexp.MustCompile("^(\\$[A-Z_]+|\\$\\{.*\\}|\\$\\(.*\\)|`.* .*`|%[A-Z_]+%|\\{\\{.*\\}\\})$")
 
-// IsUnexpanded reports whether a secret is a variable or a command that should have been replaced by its value.
+// IsUnexpanded reports whether secret looks like an unexpanded variable or command substitution.
 func IsUnexpanded(secret string) bool { return unexpanded.MatchString(secret) }

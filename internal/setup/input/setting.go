@@ -16,8 +16,8 @@ var (
 	strayQuote = regexp.MustCompile(`(^|://)["'“‘]|["'”’]$`)
 )
 
-// Clean returns the value of a setting without the quotes around it, a comment after it, and the
-// characters that [Trim] removes. Docker's env files pass all of these on.
+// Clean strips surrounding quotes, a trailing comment and the characters that [Trim] removes from a setting's value.
+// Docker passes all of these through from env files.
 func Clean(value string) string {
 	if parts := quoted.FindStringSubmatch(Trim(value)); parts != nil {
 		return Trim(strings.Join(parts[1:], ""))
@@ -30,8 +30,8 @@ func Trim(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 }
 
-// CheckLiteral returns an error if a value seems to be written for a shell, but no shell has expanded it. Pass the value
-// through [Clean] first. The check is a guess: a password may look the same. The error doesn't quote the value.
+// CheckLiteral returns an error if value appears to contain unexpanded shell syntax. Pass the value through [Clean]
+// first. The check is a heuristic and may flag a legitimate password. The error doesn't include the value.
 func CheckLiteral(value string) error {
 	switch {
 	case variable.MatchString(value):

@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// dateAndTime matches ISO 8601, and the variants that programs print: a space for the T, no seconds, or UTC for the Z.
-// It also accepts a space for the + of a zone, because that's how an unescaped + in a URL arrives.
+// dateAndTime matches ISO 8601 timestamps and common variants: a space instead of "T", no seconds, or "UTC" instead of
+// "Z". It also accepts a space before the zone offset, because an unescaped "+" in a URL decodes to a space.
 var dateAndTime = regexp.MustCompile(`(?i)^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(?:[.,]\d+)?)? ?(?:Z|UTC|GMT|([-+ ])(\d\d):?(\d\d)?(?: UTC)?)?$`)
 
-// ParseTime reads a time from a flag or a query: a date, a month, a date with a time, a duration before now, or one of the
-// words now, today and yesterday. Without a zone, a time is in UTC. The error lists the accepted forms, and is worded
-// to follow "must be".
+// ParseTime parses a time from a flag or query parameter. It accepts a date, a month, a date and time, a duration
+// before now, or "now", "today" or "yesterday". The default time zone is UTC. The error lists the accepted forms and is
+// worded to follow "must be".
 func ParseTime(text string, now time.Time) (time.Time, error) {
 	text = Clean(text)
 	today := now.UTC().Truncate(24 * time.Hour)
@@ -43,14 +43,14 @@ func ParseTime(text string, now time.Time) (time.Time, error) {
 	return now.Add(-ago), nil
 }
 
-// asRFC3339 rewrites a text that matches dateAndTime in the format of RFC 3339. It returns any other text as it is.
+// asRFC3339 converts text to RFC 3339 format if it matches dateAndTime, and returns it unchanged otherwise.
 func asRFC3339(text string) string {
 	m := dateAndTime.FindStringSubmatch(text)
 	if m == nil {
 		return text
 	}
 
-	// The groups are: 1 the date, 2 hours and minutes, 3 the seconds, and 4 to 6 the zone's sign, hours and minutes.
+	// Submatches: 1 is the date, 2 the hours and minutes, 3 the seconds, and 4 to 6 the zone's sign, hours and minutes.
 	zone := "Z"
 	if m[4] != "" {
 		zone = strings.Replace(m[4], " ", "+", 1) + m[5] + ":" + cmp.Or(m[6], "00")

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// Leaf returns the current certificate without its chain, or nil without TLS.
+// Leaf returns the current leaf certificate, or nil if TLS is off.
 func Leaf(c *configs.Certificate) *x509.Certificate {
 	current, _ := c.Get(nil) // never fails
 	if current == nil {
@@ -34,8 +34,8 @@ func CheckCertificate(c *configs.Certificate) error {
 	return nil
 }
 
-// CertificateWarnings returns a warning if the public listener's certificate is valid, but expires soon. The threshold is
-// that of the alert GatewayCertificateExpiring: 14 days, or the last quarter of a shorter-lived certificate.
+// CertificateWarnings returns a warning if the public listener's certificate is about to expire. The threshold matches
+// the GatewayCertificateExpiring alert: 14 days or a quarter of the certificate's lifetime, whichever is shorter.
 func CertificateWarnings(c *configs.Certificate) []string {
 	leaf := Leaf(c)
 	if leaf == nil {

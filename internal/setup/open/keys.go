@@ -1,4 +1,4 @@
-// Package open opens what the settings name, for the gateway and for the commands that check it.
+// Package open opens the resources specified in the settings. It's shared by the gateway and its diagnostic commands.
 package open
 
 import (
@@ -24,7 +24,7 @@ func KeyURL(settings configs.Settings, log *slog.Logger) (*auth.KeyURL, error) {
 	return keys, nil
 }
 
-// Verifier returns a verifier with all keys of the settings.
+// Verifier returns a verifier that uses all configured keys.
 func Verifier(settings configs.Settings, keys *auth.KeyURL, issuers *auth.Issuers) (*auth.Verifier, error) {
 	verifier, err := auth.NewVerifier(auth.Config{
 		Secrets:  settings.SecretBytes(),
@@ -34,13 +34,13 @@ func Verifier(settings configs.Settings, keys *auth.KeyURL, issuers *auth.Issuer
 		Issuer:   settings.JWTIssuer,
 		Audience: settings.JWTAudience,
 	})
-	if err != nil && settings.JWKSFile != "" { // configs.Load has checked only the file's structure, not its keys
+	if err != nil && settings.JWKSFile != "" { // configs.Load validates only the file's structure, not its keys
 		return nil, fmt.Errorf("GATEWAY_JWKS_FILE: %s: %w", settings.JWKSFile, err)
 	}
 	return verifier, err
 }
 
-// CheckKeys checks the configured keys, and fetches every key set once.
+// CheckKeys validates the configured keys and fetches each key set once.
 func CheckKeys(ctx context.Context, settings configs.Settings) error {
 	issuers := settings.Policy.Issuers()
 	issuerErrs := make([]error, len(issuers))
@@ -59,8 +59,8 @@ func CheckKeys(ctx context.Context, settings configs.Settings) error {
 	return errors.Join(ownErr, errors.Join(issuerErrs...))
 }
 
-// checkOwnKeys checks the keys that don't belong to an issuer. It gives the verifier a KeyURL or Issuers that have no
-// keys yet, just as a gateway does when it starts.
+// checkOwnKeys validates the keys that don't belong to an issuer. It builds the verifier with an empty KeyURL or
+// Issuers, as the gateway does at startup.
 func checkOwnKeys(ctx context.Context, settings configs.Settings) error {
 	if !settings.JWKSURL.IsSet() {
 		_, err := Verifier(settings, nil, new(auth.Issuers))

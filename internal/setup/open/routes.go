@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// CheckRoutes returns an error if a gateway with these settings can't serve the routes of a policy.
+// CheckRoutes returns an error if a gateway with these settings can't serve p's routes.
 func CheckRoutes(settings configs.Settings, p *policy.Policy) error {
 	return errors.Join(checkUpstreamSecret(settings, p), routing.Check(settings, p))
 }

@@ -1,4 +1,4 @@
-// Package permission finds mistakes in the permissions that people give to keys and to an issuer's tokens.
+// Package permission detects mistakes in the permissions granted to keys and issuer tokens.
 package permission
 
 import (
@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// Warnings finds the mistakes that keep a credential from using locks. Other permissions are for routes and for the
-// API behind the gateway, so they may have any name.
+// Warnings reports mistakes that would prevent a credential from using locks. Other permissions are meant for routes
+// and the upstream API, so any name is allowed.
 func Warnings(role auth.Kind, permissions []string) (warnings []string) {
 	const manage = "locks.manage"
 	if role != auth.ServiceRole && slices.Contains(permissions, manage) {
