@@ -12,7 +12,7 @@ func (x *exchange) appendRequestID(b []byte) []byte {
 	// Client-chosen IDs may be reused, and an API may drop a request whose X-Request-Id it has seen before.
 	isChosenByClient := x.record.Has.RequestID
 
-	// If the header is listed in GATEWAY_TRUSTED_HEADERS, the API may rely on only trusted proxies setting it.
+	// If the header is listed in GATEWAY_TRUSTED_HEADERS, the API may assume that it comes from a trusted proxy.
 	_, isForProxies := x.proxy.trustedHeaders[normalizedIDHeader]
 	if x.passesID || isChosenByClient || isForProxies || x.hooked.MaySet(normalizedIDHeader) {
 		return b
