@@ -22,8 +22,8 @@ const (
 //
 // The set is fetched every 15 minutes. Failed fetches are retried with a delay that doubles from one second up to a
 // minute. A credential with an unknown key ID or a bad signature also triggers a fetch, which is delayed if necessary
-// to keep such fetches at least ten seconds apart. At most one fetch is in flight. Verifying such a credential blocks
-// until that fetch finishes or has run for a second. Other credentials never wait.
+// to keep such fetches at least ten seconds apart. At most one fetch is in flight. Such credentials share the in-flight
+// fetch, if any, and wait until it finishes or has run for a second. Other credentials never wait.
 //
 // An unknown key ID gets a [Refusal] with Unavailable set until a fetch confirms that the key doesn't exist. That fetch
 // must have started after the ID was first seen.
@@ -64,7 +64,7 @@ type KeyURLStatus struct {
 	LastError     string    `json:"last_error"`               // empty if the last fetch succeeded
 	LastAttemptAt time.Time `json:"last_attempt_at,omitzero"` // when the last fetch finished
 	LastSuccessAt time.Time `json:"last_success_at,omitzero"` // when the last successful fetch finished
-	File          string    `json:"file,omitempty"`           // key file path, set instead of Host; each reload counts as a fetch
+	File          string    `json:"file,omitempty"`           // key file path, set instead of Host; reading a new version counts as a fetch
 }
 
 // OpenKeyURL starts fetching the key set at a URL that [ParseKeyURL] accepts.
