@@ -51,7 +51,7 @@ type Action int
 const (
 	Check   Action = iota // authenticate and count it like any other request
 	Answer                // check only its origin and respond without calling the API
-	Forward               // forward it without authenticating it or charging a project
+	Forward               // forward it without authenticating it or counting it against a project
 )
 
 // At returns the action that route takes for a request of this kind.
