@@ -13,32 +13,34 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )
 
-// These are how many round trips a lock request may have to wait for while a gateway opens its connections. It waits for
-// the batch before it, and for a new connection. With recovery, its command is then rejected, and repeated after a check for
-// lost data, which may need a new connection too. In a cluster, each primary has connections and checks of its own.
+// The number of round trips that a lock request may wait for while a gateway is opening its connections. The request
+// waits for the previous batch and for a new connection. If recovery is on, its command is then rejected and retried
+// after a data loss check, which may need a new connection too. In a cluster, each primary has its own connections and
+// checks.
 const (
 	roundTripsWithoutRecovery = 8
 	roundTripsWithRecovery    = 12
 	roundTripsInCluster       = 20
 
-	// advisedWithRecovery leaves a margin for a busy machine. It's only for a timeout that has to be raised anyway, because a
-	// new warning would fail gateway check --strict for setups that work.
+	// advisedWithRecovery adds a margin for a busy machine. It applies only if the timeout must be raised anyway,
+	// because a new warning would make "gateway check --strict" fail for working setups.
 	advisedWithRecovery = 18
 )
 
 const (
-	// nearRoundTrip is the round trip time below which a server isn't distant, whatever the timeout.
+	// nearRoundTrip is the round-trip time below which a server is considered nearby, regardless of the timeout.
 	nearRoundTrip = 25 * time.Millisecond
 
-	// measureTimeout is the time limit for each response while the round trip is measured. The store's own timeout won't do,
-	// because the measurement is needed most when that is too short.
+	// measureTimeout is the timeout for each reply while measuring the round-trip time. The store's timeout won't do,
+	// because the measurement matters most when that timeout is too short.
 	measureTimeout = 3 * time.Second
 
-	// measurements is the number of pings. The fastest counts, because the first connects, and a busy machine can delay any.
+	// measurements is the number of pings. The fastest is used, because the first has to connect and a busy machine can
+	// delay any of them.
 	measurements = 4
 )
 
-// withDistance lets gateway check find out whether a call has failed because of the server's distance.
+// withDistance wraps err so that "gateway check" can diagnose whether network latency caused it.
 func (s *Store) withDistance(err error) error {
 	if err == nil || storeerr.IsLasting(err) {
 		return err
@@ -46,8 +48,8 @@ func (s *Store) withDistance(err error) error {
 	return storeerr.WithDiagnosis(err, s.distanceAdvice)
 }
 
-// distanceAdvice measures the round trip, and names the settings that it needs. It returns "" if the current ones are enough,
-// or if Redis doesn't respond.
+// distanceAdvice measures the round-trip time and recommends settings to match. It returns "" if the current settings
+// are sufficient or Redis doesn't respond.
 func (s *Store) distanceAdvice(ctx context.Context) string {
 	roundTrip := s.measureRoundTrip(ctx)
 	return adviseOnDistance(s.config, roundTrip, s.requestTimeout)
@@ -86,7 +88,7 @@ func (s *Store) measureRoundTrip(ctx context.Context) (longest time.Duration) {
 	defer client.Close() //nolint:errcheck // it has only pinged
 
 	var mu sync.Mutex
-	_ = eachPrimaryOf(ctx, client, func(ctx context.Context, server *redis.Client) error { // the caller's own calls report errors
+	_ = eachPrimaryOf(ctx, client, func(ctx context.Context, server *redis.Client) error { // errors surface in the caller's other commands
 		roundTrip, err := fastestPing(ctx, server)
 		mu.Lock()
 		defer mu.Unlock()

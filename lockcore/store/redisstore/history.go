@@ -13,12 +13,12 @@ const historyTimeout = 2 * time.Second
 
 var _, _ audit.Keeper = (*Store)(nil), Config{}
 
-// OpenHistory implements audit.Keeper, with connections of its own.
+// OpenHistory implements audit.Keeper. The history uses its own connections.
 func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
 	return s.config.openHistory(r, max(historyTimeout, s.requestTimeout))
 }
 
-// OpenHistory implements audit.Keeper, for a Redis that needn't be the lock store.
+// OpenHistory implements audit.Keeper. The server doesn't have to be the lock store.
 func (c Config) OpenHistory(r audit.Retention) (audit.History, error) {
 	return c.openHistory(r, historyTimeout)
 }

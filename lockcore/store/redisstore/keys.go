@@ -11,8 +11,7 @@ import (
 
 var quotaKeys = [...]string{ratelimit.Locks: ":quota", ratelimit.Requests: ":requests"}
 
-// primaryKey returns the key of the record in which a primary keeps its epoch. The key is in the slot of a probe
-// project.
+// primaryKey returns the key under which a primary stores its epoch, in the given probe project's slot.
 func primaryKey(probe uuid.UUID) string { return hashTag(probe) + ":primary" }
 
 // epochKeys returns the keys of epoch.lua.
@@ -23,7 +22,7 @@ func epochKeys(probe uuid.UUID) []string {
 // onlyPrimaryKey is the primaryKey of a Redis that isn't a cluster.
 var onlyPrimaryKey = primaryKey(uuid.Nil)
 
-// writeKeys returns the keys that write.lua needs, and then those of the leases of some locks.
+// writeKeys returns the keys that write.lua needs, followed by the lease keys of the given locks.
 func writeKeys(project uuid.UUID, locks ...string) []string {
 	tag := hashTag(project)
 	all := []string{tag + ":fence", tag + ":leases", tag + ":names"}
@@ -33,7 +32,7 @@ func writeKeys(project uuid.UUID, locks ...string) []string {
 	return all
 }
 
-// hashTag returns the start of a project's keys. The braces put them all into the same cluster slot.
+// hashTag returns the prefix of a project's keys. The braces put them all in the same cluster slot.
 func hashTag(project uuid.UUID) string { return "{" + project.String() + "}" }
 
 func parseLeaseKey(key string) (lock store.LockID, ok bool) {

@@ -25,12 +25,12 @@ var (
 	importScript string
 )
 
-// Export implements store.Copier. It scans all keys for leases and fencing counters. It can't use the sorted sets of
-// each project, because they lack the leases of format 1.
+// Export implements store.Copier. It scans all keys for leases and fencing counters, because the per-project sorted
+// sets don't include format 1 leases.
 func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 	all := store.NewSnapshot()
 	if only, ok := s.client.(*redis.Client); ok && s.redirects(ctx, only) {
-		return all, errOneNode // otherwise this node's keys would be taken for the whole store
+		return all, errOneNode // otherwise this node's keys would be mistaken for the whole store
 	}
 
 	hash, err := s.loadScript(ctx, exportScript)
@@ -59,8 +59,8 @@ func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 	})
 }
 
-// Inspect returns the server's time, and whether the server is a replica. It writes nothing, because the command
-// "gateway store copy" calls it for a source that may be read-only.
+// Inspect returns the server's time and whether it's a replica. It writes nothing, because "gateway store copy" calls
+// it on a source that may be read-only.
 func (s *Store) Inspect(ctx context.Context) (now time.Time, replica bool, err error) {
 	if now, err = s.client.Time(ctx).Result(); err != nil {
 		return now, false, s.explain(err)
@@ -73,7 +73,7 @@ func (s *Store) Inspect(ctx context.Context) (now time.Time, replica bool, err e
 	return now, role == "slave", nil
 }
 
-// addExported adds a reply of export.lua to a snapshot.
+// addExported adds a reply from export.lua to a snapshot.
 func addExported(all store.Snapshot, key string, reply *redis.Cmd) error {
 	record, err := reply.Text()
 	if err != nil {
@@ -126,7 +126,7 @@ func (s *Store) Import(ctx context.Context, part store.Snapshot) error {
 		return convertError(err)
 	}
 
-	// The script replies with "", or with the key of a lock that has another lease.
+	// The script returns "" or the key of a lock that has a conflicting lease.
 	for project, reply := range replies {
 		if lock := reply.Val(); lock != "" {
 			return fmt.Errorf("project %s, key %q: %w", project, lock, store.ErrConflict)

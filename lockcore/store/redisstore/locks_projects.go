@@ -15,7 +15,7 @@ import (
 
 var _ store.ProjectLister = (*Store)(nil)
 
-// scanSize is about how many keys one round trip reads. Lock requests run in between.
+// scanSize is the approximate number of keys scanned per round trip. Lock requests can run between pages.
 const scanSize = 1000
 
 // nowScript returns the time in milliseconds. It runs after clock.lua.
@@ -30,9 +30,9 @@ func (s *Store) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 			return err
 		}
 
-		pipe := s.client.Pipeline() // unlike server, this client follows a slot that is moving
+		pipe := s.client.Pipeline() // unlike server, this client follows slot migrations
 
-		// The score in a project's sorted set is when each lock becomes free, so count the scores after now.
+		// A lock's score in the sorted set is the time when it becomes free, so count the scores in the future.
 		counts := map[uuid.UUID]*redis.IntCmd{}
 		for _, key := range keys {
 			if project, ok := parseFenceKey(key); ok {
@@ -50,16 +50,15 @@ func (s *Store) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 	})
 }
 
-// parseFenceKey returns the project of a fencing counter, unless it's that of a probe.
+// parseFenceKey returns the project that a fencing counter's key belongs to. ok is false for probe projects.
 func parseFenceKey(key string) (project uuid.UUID, ok bool) {
 	project, err := uuid.Parse(strings.TrimSuffix(key, ":fence")) // accepts the braces
 	return project, err == nil && !store.IsProbe(project)
 }
 
-// scan calls do for the keys of all primaries that match a pattern, one page at a time. A key may appear more
-// than once.
+// scan calls do with each page of keys that match pattern, across all primaries. A key may appear more than once.
 func (s *Store) scan(ctx context.Context, pattern string, do func(server *redis.Client, keys []string) error) error {
-	var mu sync.Mutex // the primaries are scanned concurrently, but do isn't called concurrently
+	var mu sync.Mutex // serializes calls to do, since the primaries are scanned concurrently
 	return s.eachPrimary(ctx, func(ctx context.Context, server *redis.Client) error {
 		return redisconn.ScanPages(func(cursor uint64, found func(string)) (uint64, error) {
 			keys, next, err := server.Scan(ctx, cursor, pattern, scanSize).Result()

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry/metric"
 )
 
-// Metrics measures the connections to Redis, and recoveries.
+// Metrics returns a collector for the Redis connection and recovery metrics.
 func (s *Store) Metrics() prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		pool := s.Pool()

@@ -7,26 +7,26 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// usesCountClient reports whether a call that only counts stays out of the pipelines for locks. It must not wait for the
-// replicas that confirm those. And no block saves the calls for totals and lists of limits, so with a distant server,
-// locks would queue behind them.
+// usesCountClient reports whether a count-only call should be kept out of the lock pipelines. There are two reasons to
+// do so. The call must not wait for replicas to confirm lock operations. And charges with totals or limit lists aren't
+// counted in advance, so each needs a call, and locks would queue behind those calls if the server is distant.
 func (s *Store) usesCountClient(charge *ratelimit.Charge) bool {
 	return s.config.MinReplicas > 0 || charge.Totals != nil || charge.Limits.Len() > 0
 }
 
 // openCountClient returns the client for the calls that usesCountClient selects.
 //
-// After each new connection of the main client, recovery checks the primary before the next lock command, which takes
-// three round trips. A surge of forwarded requests must not cause that, so they get connections of their own. Those
-// carry no lock command, so recovery needn't know of them.
+// Whenever the main client opens a connection, recovery checks the primary before the next lock command, at a cost of
+// three round trips. A surge of forwarded requests must not trigger that, so they get their own connections. Those
+// carry no lock commands, so recovery can ignore them.
 //
-// A cluster has only one client, because probes wouldn't tell a second one about a failover.
+// A cluster uses a single client, because probes wouldn't alert a second one to a failover.
 func (s *Store) openCountClient(c redisconn.Config) (redis.UniversalClient, error) {
 	if s.recovery == nil || s.cluster != nil {
 		return s.client, nil
 	}
 
-	c.Logger = nil // the main client has warned about the URL
+	c.Logger = nil // the main client already logged any warnings about the URL
 	return redisconn.Open(c)
 }
 

@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// This file has the keys and arguments for the totals that are permits or token buckets; see read_with_levels in levels.lua.
+// This file builds the keys and arguments for levels, which are totals that hold permits or a token bucket. See
+// read_with_levels in levels.lua.
 
 //go:embed lua/levels.lua
 var levelsScript string
@@ -36,7 +37,7 @@ func levelKeys(args []any, tag string, level ratelimit.Limit) []any {
 	return append(args, key, key)
 }
 
-// levelArguments appends what each total is.
+// levelArguments appends each total's period, its maximum, and whether it's per caller.
 func (a *attempt) levelArguments(args []any) []any {
 	totals := a.totals()
 	for i := range totals {

@@ -12,11 +12,12 @@ import (
 
 var errOnlyCounts = fmt.Errorf("%w (%w): the rate limit store keeps no locks", store.ErrNotApplied, store.ErrIsolated)
 
-// RateLimitsAt returns the opener of a store that only counts requests, and refuses all lock commands. It's exported only
-// for package stores.
+// RateLimitsAt returns an opener for a store that only counts requests and refuses all lock commands. It's exported
+// only for package stores.
 //
-// Counts may be lost, so the server may evict keys and needs no persistence, and MinReplicas and Recovery don't apply. The
-// keys are those of [At], and none of them belongs to recovery, so the server may be the lock store's.
+// Losing counters is acceptable, so the server may evict keys and needs no persistence. MinReplicas and Recovery don't
+// apply. The store uses the same keys as [At] but never touches the recovery keys, so it can share a server with the
+// lock store.
 func RateLimitsAt(c Config) store.Opener {
 	c.Mode = cmp.Or(c.Mode, Single)
 	c.MinReplicas = 0
@@ -33,7 +34,7 @@ func RateLimitsAt(c Config) store.Opener {
 	}
 }
 
-// rateLimitStore hides what a Store offers for locks and records.
+// rateLimitStore wraps a Store to hide its lock and record methods.
 type rateLimitStore struct {
 	store.Split
 	primaries  iter.Seq[*primary]
@@ -49,7 +50,7 @@ func (*rateLimitStore) KeepsLimits() bool { return true }
 // KeepsTotals implements ratestore.TotalKeeper.
 func (*rateLimitStore) KeepsTotals() bool { return true }
 
-// The mode of a rate limit store follows from its URL, so these texts replace those that name GATEWAY_REDIS_MODE.
+// A rate limit store takes its mode from the URL, so these messages replace the ones that mention GATEWAY_REDIS_MODE.
 var (
 	errOneNodeInURL  = errors.New("this Redis is one node of a cluster: add ?addr=HOST:PORT to the URL, with another node or the same address again")
 	errSentinelInURL = errors.New("this server is a sentinel: add ?master_name=NAME to the URL")

@@ -11,18 +11,20 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// probeRepeats is how often a probe counts again while its count stays at 1. That happens once in a healthy cache, if a
-// minute begins, or if the key is evicted by chance.
+// probeRepeats is how many times a probe retries while its counter stays at 1. A healthy cache may need one retry, if a
+// new minute starts or the key happens to be evicted.
 const probeRepeats = 4
 
 const whyCountsAreEvicted = "Redis is at its maxmemory, and its maxmemory-policy leaves it nothing else to evict"
 
 var _ health.Reporter = (*rateLimitStore)(nil)
 
-// probe counts requests at a primary. Unlike the probe for locks, it takes no lease, which a full cache would refuse.
+// probe checks that a primary can count requests. Unlike the lock probe, it doesn't acquire a lease, which a full cache
+// would refuse.
 //
-// It also notices a server that evicts each count at once, as one with volatile-lru does when it's full of keys that
-// never expire. That is a problem, but not an error: a full cache must not make the gateway unready, and so stop locks.
+// It also detects a server that evicts every counter immediately, as volatile-lru does when memory is full of keys that
+// never expire. This is reported as a health problem rather than an error, because a full cache must not make the
+// gateway unready and take locks down with it.
 func (r *rateLimitStore) probe(ctx context.Context, p *primary, project uuid.UUID) error {
 	hasRisen, err := p.countProbe(ctx, project)
 	if err != nil {
@@ -43,7 +45,7 @@ func (r *rateLimitStore) probe(ctx context.Context, p *primary, project uuid.UUI
 	return nil
 }
 
-// countProbe counts one request, and reports whether the server still had an earlier one.
+// countProbe counts one request and reports whether the counter still included an earlier one.
 func (p *primary) countProbe(ctx context.Context, project uuid.UUID) (hasRisen bool, err error) {
 	charge := ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Limit: math.MaxInt32}
 	d, err := p.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp})

@@ -26,12 +26,12 @@ func totalsOf(c *ratelimit.Charge) []ratelimit.Total {
 	return c.Totals.Quotas
 }
 
-// totals returns those of the first call. The other calls have the same keys, but their own numbers.
+// totals returns the first call's totals. The other calls use the same keys with their own amounts.
 func (a *attempt) totals() []ratelimit.Total { return totalsOf(&a.calls[0].Charge) }
 
 func (a *attempt) hasTotalsOf(c *ratelimit.Charge) bool {
 	return slices.EqualFunc(a.totals(), totalsOf(c), func(x, y ratelimit.Total) bool {
-		return ratestore.IsSameTotal(&x, &y) && x.Level == y.Level // a run has one size for each bucket
+		return ratestore.IsSameTotal(&x, &y) && x.Level == y.Level // calls in one run must agree on each bucket's size
 	})
 }
 
@@ -51,7 +51,7 @@ func (a *attempt) totalKeys(args []any, tag string) []any {
 	return args
 }
 
-// totalArguments appends the last arguments of count.lua or settle.lua. It passes pointers, because each saves an allocation.
+// totalArguments appends the trailing arguments for count.lua or settle.lua. It passes pointers to avoid allocations.
 func (a *attempt) totalArguments(args []any) []any {
 	if len(a.totals()) == 0 {
 		return args
@@ -86,7 +86,7 @@ func (a *attempt) settleArguments(args []any) []any {
 	return a.totalArguments(a.firstArguments(args))
 }
 
-// totals reads so many pairs of numbers.
+// totals reads n pairs of numbers.
 func (r *reader) totals(n int) (taken, reserved ratelimit.Counts) {
 	first := make([]int64, n)
 	second := make([]int64, n)

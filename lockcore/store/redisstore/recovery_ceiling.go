@@ -9,15 +9,15 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
-// These limits bound the memory that releases take in Redis once they are put back. They stay there for two minutes.
+// These constants bound the memory used by restored releases, which stay in Redis for two minutes.
 const (
-	releaseSize        = 250     // bytes of one release, without its lock key
-	releasesPercent    = 85      // share of maxmemory from which no more releases are added
-	hiddenReleasesSize = 4 << 20 // bytes of all releases, if Redis hides its limit
+	releaseSize        = 250     // bytes per release, excluding its lock key
+	releasesPercent    = 85      // percentage of maxmemory above which no releases are added
+	hiddenReleasesSize = 4 << 20 // total bytes allowed for releases if Redis hides its limit
 )
 
-// releaseCeiling is how many bytes Redis may use in all once releases are written. restore.lua checks it, because all
-// gateways put back their releases at the same time, and each may have seen the same free memory.
+// releaseCeiling is the maximum memory, in bytes, that Redis may be using after releases are written. restore.lua
+// enforces it, because gateways restore concurrently and may all have seen the same free memory.
 type releaseCeiling int64
 
 const (
@@ -25,7 +25,7 @@ const (
 	allReleases releaseCeiling = -1
 )
 
-// before returns how much Redis may use before the releases among these changes are written.
+// before returns the maximum memory usage at which the releases in changes still fit under the ceiling.
 func (c releaseCeiling) before(changes []ledger.DueChange) int64 {
 	if c == allReleases {
 		return int64(c)
@@ -33,7 +33,7 @@ func (c releaseCeiling) before(changes []ledger.DueChange) int64 {
 	return max(0, int64(c)-sizeOfReleases(changes))
 }
 
-// addReleases adds the size of a batch's releases to t.releaseBytes, and returns their ceiling.
+// addReleases adds the size of the batch's releases to t.releaseBytes and returns the ceiling to apply to them.
 func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.DueChange) releaseCeiling {
 	size := sizeOfReleases(batch)
 	if size == 0 {

@@ -10,11 +10,11 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 )
 
-// errLateReply is the error for a change whose reply arrived only after the gateway had noticed a loss of data. Redis
-// may have lost that change too, and the recovery didn't know of it.
+// errLateReply means that the reply to a change arrived after the gateway had detected data loss. Redis may have lost
+// that change too, and the recovery didn't know about it.
 var errLateReply = fmt.Errorf("%w (%w): Redis may have lost data since it replied", store.ErrUnknown, store.ErrIsolated)
 
-// remember adds the changes that the attempts have made to the ledger, before their callers get the results.
+// remember records the attempts' changes in the ledger before the callers see the results.
 func (r *recovery) remember(attempts []*attempt, sent ledger.Generation) {
 	var buffer [2]ledger.Change
 	for _, a := range attempts {
@@ -33,8 +33,8 @@ func (r *recovery) remember(attempts []*attempt, sent ledger.Generation) {
 	}
 }
 
-// appendChanges appends what the gateway has to remember of a call: the leases that it has changed, and those that it
-// has confirmed to the client. Only these can be put back after Redis has lost data.
+// appendChanges appends the ledger entries for a call: the leases that it changed or confirmed to the client. Only
+// these can be restored after Redis loses data.
 func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 	d := &call.Decision
 	lock := store.LockID{Project: call.Charge.Project, Key: slots.Key(call.Command.Key, d.Turn.Slot)}
@@ -45,9 +45,8 @@ func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 		changes = append(changes, ledger.Release(lock, &d.Ended))
 	}
 
-	// Remember a job's mark if this release has written it, or if it repeats the release that did. A repeat ends no
-	// lease, but finds the mark. The reply to the first release may have been lost, and then no gateway remembers the
-	// mark yet.
+	// Record a job's mark if this release wrote it or is a retry of the release that did. A retry finds the mark but
+	// ends no lease. If the first reply was lost, no gateway has recorded the mark yet.
 	confirmsMark := call.Command.Op == lockcore.Release && d.Mark.Held() && !d.Ended.Held()
 	if d.Mark.Verdict == lockcore.Granted || confirmsMark {
 		lock.Key += mark.Suffix
@@ -56,7 +55,7 @@ func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 	return changes
 }
 
-// recordOf returns a version in the format of records.lua.
+// recordOf encodes v in the format defined by records.lua.
 func recordOf(v ledger.Version) string {
 	if v.IsRelease() {
 		return fmt.Sprintf("%s %d 0 0 ", v.Owner, v.Fence)

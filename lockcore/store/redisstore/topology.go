@@ -10,7 +10,7 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// serverOf returns the client of a project's primary. Once it has succeeded, it works from memory.
+// serverOf returns the client for a project's primary. After the first success, it uses the cached topology.
 func (s *Store) serverOf(ctx context.Context, project uuid.UUID) (*redis.Client, error) {
 	if only, ok := s.client.(*redis.Client); ok {
 		return only, nil
@@ -18,7 +18,7 @@ func (s *Store) serverOf(ctx context.Context, project uuid.UUID) (*redis.Client,
 	return s.cluster.MasterForKey(ctx, hashTag(project))
 }
 
-// addrOf returns the address of a project's primary in a cluster whose topology is known. Otherwise it's empty.
+// addrOf returns the address of a project's primary, or "" if this isn't a cluster or the topology is unknown.
 func (s *Store) addrOf(project uuid.UUID) string {
 	if s.cluster == nil {
 		return ""
@@ -42,12 +42,12 @@ func eachPrimaryOf(ctx context.Context, client redis.UniversalClient, do func(co
 	return do(ctx, client.(*redis.Client)) //nolint:errcheck,forcetypeassert // redisconn opens no other kind
 }
 
-// probes yields one project for each of the 16384 slots of a cluster. store.IsProbe is true for all.
+// probes yields one project for each of a cluster's 16384 slots. All of them satisfy store.IsProbe.
 func probes(yield func(uuid.UUID) bool) {
 	const bits = 0x263777 // each combination of these 14 bits in a project's id hashes to a different slot
 	project := uuid.Max
 
-	// The step (n - bits) & bits counts through all combinations of those bits.
+	// (n - bits) & bits enumerates all combinations of those bits.
 	for n := uint32(0); ; n = (n - bits) & bits {
 		binary.BigEndian.PutUint32(project[12:], n)
 		if !yield(project) || n == bits {
@@ -56,8 +56,8 @@ func probes(yield func(uuid.UUID) bool) {
 	}
 }
 
-// probesAt yields the probe projects whose slots a primary has, each with that primary's client. The order is the same
-// at all gateways.
+// probesAt yields each probe project whose slot the primary at addr owns, along with that primary's client. The order
+// is the same on every gateway.
 func (s *Store) probesAt(ctx context.Context, addr string) iter.Seq2[uuid.UUID, *redis.Client] {
 	return func(yield func(uuid.UUID, *redis.Client) bool) {
 		if only, ok := s.client.(*redis.Client); ok {
@@ -77,8 +77,7 @@ func (s *Store) probesAt(ctx context.Context, addr string) iter.Seq2[uuid.UUID, 
 	}
 }
 
-// isElsewhere reports whether a node has rejected a command because the command's slot is on another node, wholly or in
-// part.
+// isElsewhere reports whether err means that the command's slot is wholly or partly on another node.
 func isElsewhere(err error) bool {
 	return slices.ContainsFunc([]string{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN Hash slot"},
 		func(prefix string) bool { return redis.HasErrorPrefix(err, prefix) })
