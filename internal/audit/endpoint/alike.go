@@ -1,13 +1,14 @@
 package endpoint
 
-// The third step also merges a few names if the paths go on alike after them.
+// Step 3 (see the package comment) also merges a small set of names if similar subpaths follow them.
 const (
-	alikeNames  = 3 // minimum number of names that are alike, and of those that share a word
-	sharedWords = 2 // minimum number of shared words that follow such a name
+	alikeNames  = 3 // minimum number of similar names, and of names that a shared word must follow
+	sharedWords = 2 // minimum number of shared words after each similar name
 )
 
-// namesAreAlike reports whether at least half of a node's names are followed by shared words, as acme and globex are
-// both followed by issues and members. They needn't all have the same words, because a quiet customer calls few endpoints.
+// namesAreAlike reports whether at least half of a node's names are followed by shared words. For example, "acme" and
+// "globex" may both be followed by "issues" and "members". The sets of words don't have to be identical, because a
+// low-traffic customer calls few endpoints.
 func (n *node[R]) namesAreAlike() bool {
 	if n.names < alikeNames {
 		return false
@@ -38,5 +39,6 @@ func (n *node[R]) namesAreAlike() bool {
 	return alike >= alikeNames && 2*alike >= n.names
 }
 
-// isWord reports whether the segment isn't a wildcard. An id follows nearly every collection, so it shows no likeness.
+// isWord reports whether the segment is a literal rather than a wildcard. Nearly every collection is followed by an ID,
+// so wildcards are no evidence of similarity.
 func (s segment) isWord() bool { return s.stem != anyID && s.stem != anyName }

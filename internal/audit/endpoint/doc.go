@@ -1,18 +1,22 @@
-// Package endpoint guesses the endpoints of an API from the paths of its requests. Most policies have a few routes, and
-// one of them has nearly all requests, so routes alone can't tell which endpoint is slow.
+// Package endpoint infers an API's endpoints from its request paths. Most policies have only a few routes, one of which
+// gets nearly all requests, so routes alone can't show which endpoint is slow.
 //
-// The rule has four steps. The first two look at one request, and the others at all requests of a report:
+// The algorithm has four steps. The first two look at a single request, and the last two at all requests in a report:
 //
-//  1. What the request's route spells out stays, and its wildcards become {id}.
-//  2. Another segment becomes {id} if it looks like one. /orders/4711.json becomes /orders/{id}.json.
-//  3. Where many different names stand at one place, they become {name}, and so do the ids among them. So /users/ada
-//     and /users/grace become /users/{name}, once there are enough users.
-//  4. A request that a scanner may have sent makes no endpoint. It joins one that other requests have made, if there is one.
+//  1. Literal segments of the request's route are kept, and its wildcards become {id}.
+//  2. Any other segment that looks like an ID becomes {id}. For example, /orders/4711.json becomes /orders/{id}.json.
+//  3. If many different names appear at the same position, they become {name}, as do any IDs at that position. For
+//     example, /users/ada and /users/grace become /users/{name} once there are enough users.
+//  4. A suspect request, which may have come from a scanner, doesn't create an endpoint. It's added to a matching
+//     endpoint if other requests created one.
 //
-// Only the first 12 segments count. A segment looks like an id if it has no letter, three digits, a digit and a capital, or
-// an @ or %. Endings like .json and :cancel stay. Step 3 takes over 20 different names after a word that ends in "s", or over
-// 200 elsewhere. After such a word or a {name}, it also merges names that are alike: at least three, and half of all names
-// there, are each followed by two words that follow three or more of them. It never merges the first segment, "me" or "search".
+// Only the first 12 segments are used. A segment looks like an ID if it contains no letters, at least three digits,
+// both a digit and a capital letter, or an @ or %. Suffixes like .json and :cancel are kept.
 //
-// The result doesn't depend on the order of the requests, unless a [Finder] reaches one of its limits.
+// Step 3 requires more than 20 distinct names after a word that ends in "s", or more than 200 elsewhere. After such a
+// word or a {name}, it also merges names with similar subpaths. A word is shared if it follows three or more of the
+// names. The names are merged if at least three of them, and at least half, are each followed by two shared words. The
+// first segment, "me" and "search" are never merged.
+//
+// The result doesn't depend on the order of the requests unless a [Finder] reaches one of its limits.
 package endpoint

@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// ParseName checks the name of an endpoint, and returns it as a [Finder] spells it. The error is worded to follow
-// "must be".
+// ParseName validates an endpoint name and returns it in the form that a [Finder] uses. The error is worded to follow "must be".
 func ParseName(text string) (string, error) {
 	method, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
 	rest = strings.TrimSpace(rest)
@@ -24,8 +23,7 @@ func ParseName(text string) (string, error) {
 	return method + " /" + strings.Join(segments, "/"), nil
 }
 
-// Matches reports whether a request belongs to the endpoint with this name. {name} matches every segment that the third
-// step would merge.
+// Matches reports whether r belongs to the named endpoint. {name} matches any segment that a Finder could merge.
 func Matches(name string, r Request) bool {
 	method, rest, _ := strings.Cut(name, " ")
 	if method != r.Method || r.Path == "" {

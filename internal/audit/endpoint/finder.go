@@ -2,34 +2,34 @@ package endpoint
 
 import "strings"
 
-// The third step merges the names at a place if there are more than this many.
+// Step 3 (see the package comment) merges the names at a path position if there are more than this many.
 const (
-	namesAnywhere    = 200 // applies while requests are added, which bounds the memory
-	namesAfterPlural = 20  // after a word that ends in "s"; applies at the end, when the word before the place is final
+	namesAnywhere    = 200 // applied as requests are added, to bound memory use
+	namesAfterPlural = 20  // after a word ending in "s"; applied in Finish, once that word is final
 )
 
-// maxSuspect is the number of different doubtful requests that can wait for their endpoint to appear.
+// maxSuspect is the maximum number of distinct suspect requests to keep in case their endpoint appears later.
 const maxSuspect = 10_000
 
-// Finder groups requests by endpoint. It keeps a row of type R for each, in which the caller adds up the requests.
+// Finder groups requests by endpoint. It keeps one row of type R per endpoint, in which the caller accumulates totals.
 type Finder[R any] struct {
 	merge   func(into, from *R)
 	maxRows int
 
 	root        node[R]
-	rows, nodes int // numbers of rows and of nodes in the tree
+	rows, nodes int // row and node counts for the whole tree
 
-	suspect         map[suspectRequest]*R // requests of the fourth step whose endpoint didn't exist when they came
-	unknown         *R                    // such requests that got no place in doubtful, and those without a path
-	suspectOverflow bool                  // true if doubtful was full
+	suspect         map[suspectRequest]*R // suspect requests whose endpoint didn't exist when they were added
+	unknown         *R                    // requests that didn't fit in suspect or have no path
+	suspectOverflow bool                  // true if a request didn't fit in suspect
 }
 
-// node is a path, and the place for the segment after it.
+// node represents a path in the tree. Its children are keyed by the next segment.
 type node[R any] struct {
 	rows     []methodRow[R]
 	children map[segment]*node[R]
 	names    int  // number of children that are names
-	isMerged bool // true if the third step applies to the children
+	isMerged bool // true if the children have been merged into {name}
 }
 
 type methodRow[R any] struct {
@@ -37,19 +37,20 @@ type methodRow[R any] struct {
 	row    *R
 }
 
-// suspectRequest is a doubtful request after the first two steps.
+// suspectRequest is the method and normalized path of a request that may have come from a scanner.
 type suspectRequest struct {
 	method string
 	path   path
 }
 
-// NewFinder returns a Finder with space for maxRows endpoints. It calls merge when two rows turn out to be one endpoint.
+// NewFinder returns a Finder that holds up to maxRows endpoints. It calls merge when two rows turn out to belong to the
+// same endpoint.
 func NewFinder[R any](maxRows int, merge func(into, from *R)) *Finder[R] {
 	return &Finder[R]{merge: merge, maxRows: maxRows, suspect: map[suspectRequest]*R{}}
 }
 
-// Row returns the row for a request, or nil if there is no space for another. The row is valid until the next call.
-// A request is doubtful if its path may not exist, as after a 404.
+// Row returns the row for r, or nil if it needs a new row and the Finder is full. The row is valid until the next call.
+// isSuspect means that the path might not exist, for example because the response was a 404.
 func (f *Finder[R]) Row(r Request, isSuspect bool) *R {
 	if r.Path == "" {
 		return f.unknownRow()
@@ -64,7 +65,7 @@ func (f *Finder[R]) Row(r Request, isSuspect bool) *R {
 		return f.suspectRow(r.Method, &p)
 	}
 
-	// A deep path needs a node for each segment, so those are limited too.
+	// A deep path needs one node per segment, so limit the nodes too.
 	if f.rows >= f.maxRows || f.nodes >= 2*f.maxRows {
 		return nil
 	}
@@ -82,7 +83,7 @@ func (f *Finder[R]) find(method string, p *path) *R {
 	return n.row(method)
 }
 
-// insert makes an endpoint, and returns its row.
+// insert creates an endpoint and returns its row.
 func (f *Finder[R]) insert(method string, p *path) *R {
 	n := &f.root
 	for _, s := range p.segments() {
@@ -90,17 +91,17 @@ func (f *Finder[R]) insert(method string, p *path) *R {
 			f.nodes++
 			f.attach(n, s.clone(), &node[R]{})
 		}
-		n = n.children[n.key(s)] // the key changes if that name was one too many
+		n = n.children[n.key(s)] // recompute the key, since attach may have merged the names
 	}
 
-	if n.row(method) == nil { // merging may have brought one here
+	if n.row(method) == nil { // a merge may already have moved a row here
 		f.rows++
 		n.rows = append(n.rows, methodRow[R]{strings.Clone(method), new(R)})
 	}
 	return n.row(method)
 }
 
-// attach adds a child to a node. If the node has that child already, the two become one.
+// attach adds child to parent, merging it into any existing child with the same key.
 func (f *Finder[R]) attach(parent *node[R], s segment, child *node[R]) {
 	s = parent.key(s)
 	if existing := parent.children[s]; existing != nil {
@@ -120,7 +121,7 @@ func (f *Finder[R]) attach(parent *node[R], s segment, child *node[R]) {
 	}
 }
 
-// join moves everything that one node has to another.
+// join moves all rows and children from one node into another.
 func (f *Finder[R]) join(into, from *node[R]) {
 	f.nodes--
 	for _, m := range from.rows {
@@ -140,7 +141,7 @@ func (f *Finder[R]) join(into, from *node[R]) {
 	}
 }
 
-// mergeNames applies the third step to the children of a node.
+// mergeNames merges a node's children into {name}, except for fixed segments. This is step 3.
 func (f *Finder[R]) mergeNames(n *node[R]) {
 	children := n.children
 	*n = node[R]{rows: n.rows, isMerged: true}
@@ -149,7 +150,7 @@ func (f *Finder[R]) mergeNames(n *node[R]) {
 	}
 }
 
-// suspectRow returns a row that waits until all endpoints are known.
+// suspectRow returns a temporary row, which Finish merges once all endpoints are known.
 func (f *Finder[R]) suspectRow(method string, p *path) *R {
 	if row := f.suspect[suspectRequest{method, *p}]; row != nil {
 		return row
@@ -176,14 +177,15 @@ func (f *Finder[R]) unknownRow() *R {
 
 // Found is the result of a Finder.
 type Found[R any] struct {
-	Rows    map[string]*R // the rows by their endpoint's name, like GET /orders/{id}
+	Rows    map[string]*R // rows by endpoint name, like GET /orders/{id}
 	Unknown *R            // the requests that belong to no endpoint; nil if there are none
 
-	// UnknownIsVague is true if there were too many doubtful paths to keep. Unknown may then have requests of an endpoint.
+	// UnknownIsVague is true if there were too many suspect paths to track. Unknown may then include requests that
+	// belong to an endpoint.
 	UnknownIsVague bool
 }
 
-// Finish applies the last two steps. Afterwards, the Finder can't be used.
+// Finish applies steps 3 and 4 and returns the result. The Finder must not be used afterward.
 func (f *Finder[R]) Finish() Found[R] {
 	f.mergeAfterPlurals(&f.root)
 
@@ -200,7 +202,8 @@ func (f *Finder[R]) Finish() Found[R] {
 	return found
 }
 
-// mergeAfterPlurals goes from the root down, because merging a place brings the names below it together.
+// mergeAfterPlurals merges the names that follow a plural or a {name}. It works top-down, because merging one level
+// pools the names on the level below.
 func (f *Finder[R]) mergeAfterPlurals(n *node[R]) {
 	for s, child := range n.children {
 		isPlural := strings.HasSuffix(s.stem, "s")
@@ -214,7 +217,8 @@ func (f *Finder[R]) mergeAfterPlurals(n *node[R]) {
 	}
 }
 
-// collect adds the rows at a node and below it to all. Two nodes have the same path if only one's route spells it out.
+// collect adds the rows in n's subtree to all. Two nodes can have the same path if a segment is a route literal in only
+// one of them, in which case their rows are merged.
 func (f *Finder[R]) collect(n *node[R], path string, all map[string]*R) {
 	for _, m := range n.rows {
 		name := m.method + " /" + strings.TrimPrefix(path, "/")
@@ -230,7 +234,7 @@ func (f *Finder[R]) collect(n *node[R], path string, all map[string]*R) {
 	}
 }
 
-// key returns the key of the child that has a segment.
+// key returns the key for s in n.children.
 func (n *node[R]) key(s segment) segment {
 	if n.isMerged {
 		return s.merged()
@@ -247,7 +251,7 @@ func (n *node[R]) row(method string) *R {
 	return nil
 }
 
-// clone copies the segment's texts, so that keeping it doesn't keep the whole event.
+// clone copies the segment's strings so that it doesn't keep the whole event in memory.
 func (s segment) clone() segment {
 	return segment{strings.Clone(s.stem), strings.Clone(s.ending), s.isFixed}
 }

@@ -7,36 +7,36 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routekey"
 )
 
-// The texts that stand for many segments. No path can have them, because a segment with a brace becomes anyID.
+// The wildcards. They can't collide with a real segment, because any segment with a brace becomes anyID.
 const (
 	anyID   = "{id}"
 	anyName = "{name}"
 )
 
 const (
-	maxSegments = 12  // number of segments that count; the rest of a path is ignored
-	maxName     = 100 // bytes; a longer segment is an id
-	maxVerb     = 40  // bytes; a longer text after a colon isn't a custom verb
-	idDigits    = 3   // number of digits that make a segment an id
+	maxSegments = 12  // segments beyond this many are ignored
+	maxName     = 100 // bytes; a longer segment is treated as an ID
+	maxVerb     = 40  // maximum length of a custom verb like :cancel, in bytes
+	idDigits    = 3   // a segment with at least this many digits is treated as an ID
 )
 
-// Request is what decides the endpoint of a request.
+// Request holds the fields that determine a request's endpoint.
 type Request struct {
 	Method string
 	Path   string // as it was sent, without the query
 	Route  string // the route's name in the policy; may be empty
 }
 
-// segment is a part of a path, after the first two steps.
+// segment is a path segment, normalized by steps 1 and 2.
 type segment struct {
 	stem    string // a name, anyID or anyName
-	ending  string // a suffix like .json or :cancel, which stays when the stem is replaced
+	ending  string // a suffix like .json or :cancel, which is kept when the stem is replaced
 	isFixed bool   // true if it never becomes anyName
 }
 
 func (s segment) isName() bool { return !s.isFixed && s.stem != anyID }
 
-// merged returns what the segment becomes at a place with many names.
+// merged returns s with its stem replaced by anyName, unless s is fixed.
 func (s segment) merged() segment {
 	if !s.isFixed {
 		s.stem = anyName
@@ -44,16 +44,16 @@ func (s segment) merged() segment {
 	return s
 }
 
-// path is a request's path after the first two steps. It's an array, so that reading a request allocates nothing.
+// path is a request path, normalized by steps 1 and 2. It uses an array so that parsing doesn't allocate.
 type path struct {
 	all       [maxSegments]segment
 	length    int
-	isLiteral bool // true if the route names all segments, without a wildcard
+	isLiteral bool // true if every segment matches a literal in the route
 }
 
 func (p *path) segments() []segment { return p.all[:p.length] }
 
-// read applies the first two steps to a request.
+// read parses the request's path into p, applying steps 1 and 2.
 func (p *path) read(r Request) {
 	route := routekey.WithoutMethod(r.Route)
 	p.isLiteral = route != ""
@@ -63,7 +63,7 @@ func (p *path) read(r Request) {
 		inRoute, route = nextSegment(route)
 
 		s := readSegment(text, inRoute)
-		s.isFixed = s.isFixed || p.length == 0 // an API has many names at its root, and they differ in meaning
+		s.isFixed = s.isFixed || p.length == 0 // an API has many top-level names, each with its own meaning
 		p.isLiteral = p.isLiteral && s.stem == inRoute && !isWildcard(inRoute)
 
 		p.all[p.length] = s
@@ -71,7 +71,7 @@ func (p *path) read(r Request) {
 	}
 }
 
-// nextSegment returns the first segment of a path that isn't empty, and what follows it.
+// nextSegment returns the first non-empty segment of path and the remainder.
 func nextSegment(path string) (text, rest string) {
 	text, rest, _ = strings.Cut(strings.TrimLeft(path, "/"), "/")
 	return text, rest
@@ -79,7 +79,7 @@ func nextSegment(path string) (text, rest string) {
 
 func isWildcard(inRoute string) bool { return strings.HasPrefix(inRoute, "{") }
 
-// readSegment returns a path's segment. inRoute is the segment at the same place of the route, or "".
+// readSegment normalizes a path segment. inRoute is the route's segment at the same position, or "".
 func readSegment(text, inRoute string) segment {
 	if inRoute != "*" && !isWildcard(inRoute) && strings.EqualFold(text, inRoute) {
 		return segment{stem: inRoute, isFixed: true}
@@ -89,7 +89,7 @@ func readSegment(text, inRoute string) segment {
 	switch {
 	case isWildcard(inRoute):
 		return segment{anyID, ending, true}
-	case stem == "me" || stem == "search": // these often stand among the names of users
+	case stem == "me" || stem == "search": // these often appear alongside usernames
 		return segment{stem, ending, true}
 	case isID(stem):
 		return segment{anyID, ending, false}
@@ -97,7 +97,7 @@ func readSegment(text, inRoute string) segment {
 	return segment{stem, ending, false}
 }
 
-// cutEnding splits a segment before a format like .json, or before a custom verb like :cancel.
+// cutEnding splits off a file extension like .json or a custom verb like :cancel.
 func cutEnding(text string) (stem, ending string) {
 	at := max(strings.LastIndexByte(text, '.'), strings.LastIndexByte(text, ':'))
 	if at <= 0 {
@@ -117,7 +117,7 @@ func cutEnding(text string) (stem, ending string) {
 	return text, ""
 }
 
-// isID reports whether a segment looks like an id, an address or a token, and not like a word.
+// isID reports whether a segment looks like an ID, address or token rather than a word.
 func isID(text string) bool {
 	var digits int
 	var hasLetter, hasCapital bool

@@ -17,22 +17,22 @@ import (
 // maxReads is the maximum number of addresses in one call to the storage.
 const maxReads = 256
 
-// search is the state of one call of Find. Segments and chunks overlap in time, so it reads them in the order of their
-// latest events, until the rest is too old for the page. Each step reads more than the one before, because a busy lock
-// fills a page from one segment, while a quiet one needs them all.
+// search holds the state of one Find call. Segments and chunks overlap in time, so it reads them newest first, by their
+// last event, until the rest are too old for the page. Each step reads more than the previous one, because a busy lock
+// fills a page from one segment while a quiet lock needs them all.
 type search struct {
 	storage Storage
-	query   audit.Query // the query with a limit of one more, to learn whether there's another page
+	query   audit.Query // the query with its limit raised by one, to detect whether there's another page
 	keys    []int64     // index keys to look up
-	ids     []string    // the forms of the query's ID
-	texts   [][]byte    // texts that every wanted line contains
-	oneOf   [][]byte    // texts of which every wanted line contains one
+	ids     []string    // alternative forms of the query's ID
+	texts   [][]byte    // a matching line contains all of these substrings
+	oneOf   [][]byte    // a matching line contains at least one of these substrings
 	lock    maskedLock
-	end     int64 // latest possible end of a wanted event, in Unix microseconds
+	end     int64 // latest possible end time of a matching event, in Unix microseconds
 
-	segments               []Segment // segments that are still to be read, the latest first
-	chunks                 []chunk   // chunks that are still to be read, the latest first
-	segmentStep, chunkStep int       // number of segments and of chunks that the next step reads
+	segments               []Segment // unread segments, newest first
+	chunks                 []chunk   // unread chunks, newest first
+	segmentStep, chunkStep int       // how many segments and chunks to read in the next step
 	scanned                int       // number of events in the chunks read so far
 	found                  []*audit.Entry
 }
@@ -54,7 +54,7 @@ func (h *History) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 	return newSearch(h.storage, q, segments).run(ctx, q)
 }
 
-// run returns the page for the query that newSearch was given.
+// run returns a page of results. q must be the query that was passed to newSearch.
 func (s *search) run(ctx context.Context, q audit.Query) (audit.Page, error) {
 	for s.prune(); len(s.segments)+len(s.chunks) > 0; s.prune() {
 		if page, ok := s.endEarly(q); ok {
@@ -93,7 +93,7 @@ func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
 	return s
 }
 
-// lookUp makes the search read the chunks that the index has for these ids.
+// lookUp restricts the search to the chunks indexed under ids.
 func (s *search) lookUp(ids ...string) {
 	s.keys = nil
 	for _, id := range ids {
@@ -102,7 +102,7 @@ func (s *search) lookUp(ids ...string) {
 	s.segmentStep = maxReads // a request may be in any segment, so read as many as possible at once
 }
 
-// latestEnd returns the latest time at which an event of the query can end, in Unix microseconds.
+// latestEnd returns the latest possible end time of an event that matches q, in Unix microseconds.
 func latestEnd(q audit.Query) int64 {
 	end := int64(math.MaxInt64)
 	if !q.Until.IsZero() {
@@ -114,14 +114,14 @@ func latestEnd(q audit.Query) int64 {
 	return end
 }
 
-// endEarly returns a short page once the search has scanned as many events as the query allows. The page has the
-// events that are later than everything still unread, and the next page continues from there.
+// endEarly returns a short page once the search has scanned q.MaxScan events. The page contains the events that are
+// newer than everything still unread, and the next page continues from there.
 func (s *search) endEarly(q audit.Query) (page audit.Page, ok bool) {
 	if q.MaxScan == 0 || s.scanned < q.MaxScan {
 		return page, false
 	}
 
-	var unread int64 // end of the latest event that may be unread
+	var unread int64 // latest possible end time of an unread event
 	if len(s.segments) > 0 {
 		unread = s.segments[0].Last
 	}
@@ -132,17 +132,17 @@ func (s *search) endEarly(q audit.Query) (page audit.Page, ok bool) {
 		return page, false // the next page would start where this one did
 	}
 
-	q.Since = time.UnixMicro(unread + 1) // this never widens the query: prune has dropped all that is older than its Since
+	q.Since = time.UnixMicro(unread + 1) // never widens the query, because prune dropped everything older than Since
 	if page = q.Select(s.found); page.Next.IsZero() {
 		page.Next = audit.Position{UnixNano: q.Since.UnixNano()}
 	}
 	return page, true
 }
 
-// prune drops the segments and chunks that can't have an event for the page.
+// prune drops the segments and chunks that can't contribute to the page.
 func (s *search) prune() {
 	since := s.query.Since
-	if len(s.found) > 0 && len(s.found) == s.query.Limit { // the page is full, so only later events can still get onto it
+	if len(s.found) > 0 && len(s.found) == s.query.Limit { // the page is full, so only newer events can still qualify
 		since = s.found[0].End()
 	}
 
@@ -151,7 +151,7 @@ func (s *search) prune() {
 	s.chunks = slices.DeleteFunc(s.chunks, func(c chunk) bool { return outside(c.first, c.Key) })
 }
 
-// readIndexes looks up the search's keys in the next segments, and queues the chunks that their indexes name.
+// readIndexes looks up the search's keys in the next segments and queues the chunks that it finds.
 func (s *search) readIndexes(ctx context.Context) error {
 	segments := take(&s.segments, &s.segmentStep)
 	for _, key := range s.keys {
@@ -184,7 +184,7 @@ func (s *search) readIndex(ctx context.Context, segments []Segment, key int64) e
 	return nil
 }
 
-// readChunks reads the next chunks, and keeps the latest of the matching events found so far.
+// readChunks reads the next chunks and keeps the newest matches found so far.
 func (s *search) readChunks(ctx context.Context) error {
 	var addresses []Address
 	for _, c := range take(&s.chunks, &s.chunkStep) {
@@ -202,14 +202,14 @@ func (s *search) readChunks(ctx context.Context) error {
 		}
 	}
 
-	// Sorting only pays once the page is full, because then it tells prune what is too old.
+	// Sorting is only worthwhile once the page is full, when it gives prune a cutoff.
 	if s.query.Limit > 0 && len(s.found) >= s.query.Limit {
 		s.found = s.query.Select(s.found).Entries
 	}
 	return nil
 }
 
-// decode collects the events of compressed chunks that match the query.
+// decode decompresses chunks and collects the events that match the query.
 func (s *search) decode(chunks []byte) error {
 	lines, err := decompressor().DecodeAll(chunks, nil)
 	if err != nil {
@@ -238,7 +238,7 @@ func (s *search) decode(chunks []byte) error {
 	return nil
 }
 
-// take removes up to step elements from the front of a list, and raises the step.
+// take removes and returns up to step elements from the front of list, then increases step.
 func take[T any](list *[]T, step *int) []T {
 	taken := (*list)[:min(len(*list), *step)]
 	*list = (*list)[len(taken):]

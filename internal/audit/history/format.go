@@ -20,8 +20,8 @@ const (
 	maxChunkSize = 16 << 20 // bytes after decompression
 )
 
-// dictionary is the zstd dictionary. It makes even a chunk of one event small. It's part of the format, so it must
-// never change.
+// dictionary is the zstd dictionary, which lets even a single-event chunk compress well. It's part of the format, so it
+// must never change.
 const dictionary = `"user_id":"","operation":"forward","method":"GET","path":"/","route":"","upstream":"","status":409,"code":"lock_held",` +
 	`"requested_by":"","operation":"release","status":204,"operation":"renew","status":200,` +
 	`{"request_id":"","time":"202Z","project_id":"","key_id":"","credential_kind":"service_role","operation":"acquire","lock_key":"",` +
@@ -41,10 +41,10 @@ var (
 	})
 )
 
-// errDamaged means that stored data isn't what a gateway wrote.
+// errDamaged means that the stored data is corrupt.
 var errDamaged = errors.New("it has a damaged record")
 
-// encode returns the records for these entries: first their chunks, and then their index, sorted by key.
+// encode returns the chunk records for entries, followed by the index records sorted by key.
 func encode(entries []*audit.Entry, packed bool) (records []Record) {
 	index := make(map[int64][]byte, 2*len(entries))
 	var lines, compressed []byte
@@ -66,8 +66,7 @@ func encode(entries []*audit.Entry, packed bool) (records []Record) {
 		compressed = compressor().EncodeAll(lines, compressed[:0])
 		records = append(records, Record{last, slices.Clone(compressed)})
 
-		// Index the chunk under each of its keys. An index entry is the end of the chunk's last event, and the chunk's
-		// span.
+		// Index the chunk under each of its keys. A posting holds the chunk's end time and its time span.
 		posting := binary.AppendVarint(binary.AppendVarint(nil, last), last-first)
 		keys = append(keys, termKey("", ""))
 		slices.Sort(keys)
@@ -85,7 +84,7 @@ func encode(entries []*audit.Entry, packed bool) (records []Record) {
 	return records
 }
 
-// timesOf returns the earliest and the latest end of the entries, in Unix microseconds.
+// timesOf returns the earliest and latest end times of the entries, in Unix microseconds.
 func timesOf(entries []*audit.Entry) (first, last int64) {
 	first = math.MaxInt64
 	for _, e := range entries {
@@ -96,8 +95,8 @@ func timesOf(entries []*audit.Entry) (first, last int64) {
 	return first, last
 }
 
-// termKey returns the index key of a lock. With an empty name, it returns the key of a project. With an empty scope
-// too, it returns the key that all events have.
+// termKey returns a lock's index key. If name is empty, it returns the project's key. If scope is also empty, it
+// returns the key under which every event is indexed.
 func termKey(scope, name string) int64 {
 	hash := fnv.New64a()
 	_, _ = hash.Write([]byte(scope)) // never fails
@@ -105,13 +104,13 @@ func termKey(scope, name string) int64 {
 	return -1 - int64(hash.Sum64()&(1<<48-1))
 }
 
-// requestKey returns the index key of an id of any kind.
+// requestKey returns the index key for any kind of ID.
 func requestKey(id string) int64 { return termKey("request", requestid.Canonical(id)) }
 
-// chunk is what the index says about a chunk. Its Key is the end of its last event.
+// chunk is a chunk's index entry. Key is the end time of its last event.
 type chunk struct {
 	Address
-	first int64 // end of its first event
+	first int64 // end time of its first event
 }
 
 // indexAddress returns where the segment keeps an index key.

@@ -12,23 +12,23 @@ import (
 	"github.com/project-locks/gateway/internal/audit/requestid"
 )
 
-// Gateways of 0.11.0 and before record a load balancer's id, but don't index it. So only a scan finds it in their
-// events, which share segments with ours. A note says until when such gateways have written, so that the scans end once
-// their events are removed. The note can miss a gateway that ran while none of ours wrote. So if the index has nothing,
-// the latest events are scanned anyway.
+// Gateways up to 0.11.0 record the load balancer's request ID but don't index it, so finding it takes a scan. Their
+// events share segments with ours. A note records when such a gateway last wrote, so that scanning can stop once those
+// events are removed. The note can miss an old gateway that ran while no newer one was writing, so the latest events
+// are also scanned whenever the index finds nothing.
 const (
 	unindexedNote = "unindexed"
-	indexesIDs    = ":ids" // ends the name of the heartbeat of a gateway that indexes all ids
+	indexesIDs    = ":ids" // heartbeat name suffix of gateways that index all IDs
 )
 
-// findByID is Find for a query with an ID.
+// findByID implements Find for a query with an ID.
 func (h *History) findByID(ctx context.Context, q audit.Query, segments []Segment) (audit.Page, error) {
 	notes, err := h.storage.Notes(ctx)
 	if err != nil {
 		return audit.Page{}, err
 	}
 
-	// The index names only chunks with the id, so this search needs no limit on what it reads.
+	// The index lists only chunks that contain the ID, so this search needs no scan limit.
 	unlimited := q
 	unlimited.MaxScan = 0
 	index := newSearch(h.storage, unlimited, segments)
@@ -51,14 +51,14 @@ func (h *History) findByID(ctx context.Context, q audit.Query, segments []Segmen
 	scan.texts = append(scan.texts, []byte(`proxy_request_id"`))
 	page, err := scan.run(ctx, q)
 
-	// Only a miss among older gateways' events is worth further pages of scanning.
+	// Offer more pages to scan only if the index found nothing and there are events from older gateways.
 	if err != nil || (isMiss && len(unindexed) > 0) {
 		return page, err
 	}
 	return q.Select(slices.Concat(index.found, scan.found)), nil
 }
 
-// mayHaveID reports whether a line may have one of these canonical ids. It's much faster than parsing the line.
+// mayHaveID reports whether line may contain one of the canonical ids. It's much faster than parsing the line.
 func mayHaveID(line []byte, ids []string) bool {
 	for afterName := range bytes.SplitSeq(line, []byte(`_id":"`)) {
 		value, _, _ := bytes.Cut(afterName, []byte(`"`))
@@ -70,7 +70,7 @@ func mayHaveID(line []byte, ids []string) bool {
 	return false
 }
 
-// unindexedUntil returns the time up to which events may lack an index for a load balancer's id, in Unix microseconds.
+// unindexedUntil returns the time up to which load balancer IDs may be missing from the index, in Unix microseconds.
 func unindexedUntil(notes map[string]string) int64 {
 	until, err := strconv.ParseInt(notes[unindexedNote], 10, 64)
 	if err != nil { // only older gateways have written so far
@@ -85,9 +85,9 @@ func unindexedUntil(notes map[string]string) int64 {
 	return until
 }
 
-// noteUnindexed stores the result of unindexedUntil, because a gateway removes its heartbeat when it stops.
+// noteUnindexed persists the result of unindexedUntil, which depends on heartbeats that disappear when gateways stop.
 func (h *History) noteUnindexed(ctx context.Context, notes map[string]string) {
 	if until := strconv.FormatInt(unindexedUntil(notes), 10); until != notes[unindexedNote] {
-		_ = h.storage.SetNote(ctx, unindexedNote, until) // an error mustn't fail the write; the next write tries again
+		_ = h.storage.SetNote(ctx, unindexedNote, until) // best effort; the next write tries again
 	}
 }

@@ -8,13 +8,13 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
-// A lock with a credential in its name has events under two names: the masked one, and the real one that 0.16.0 and
-// before have recorded. A search for either name finds both.
+// If a lock's name contains a credential, its events can appear under two names: the masked one, and the real one
+// recorded by 0.16.0 and earlier. A search for either name finds both.
 
-// lockKeys returns the index keys that lead to all events of the query's lock, or else of its project.
+// lockKeys returns the index keys that cover all events for the query's lock, or for its project if it has no lock.
 func lockKeys(q audit.Query) []int64 {
 	switch {
-	case mask.IsMasked(q.LockKey): // the real name's index key is unknown, so search as for a prefix
+	case mask.IsMasked(q.LockKey): // the real name's index key is unknown, so search the whole project
 		return []int64{termKey(q.ProjectID, "")}
 	case mask.HasTwoForms(q.LockKey):
 		return []int64{termKey(q.ProjectID, q.LockKey), termKey(q.ProjectID, mask.Name(q.LockKey))}
@@ -22,11 +22,11 @@ func lockKeys(q audit.Query) []int64 {
 	return []int64{termKey(q.ProjectID, q.LockKey)}
 }
 
-// maskedLock spares a search the parsing of other locks' masked events, which all begin alike. Its zero value rules out
-// no line.
+// maskedLock lets a search skip the events of other masked locks with the same prefix without parsing them. The zero
+// value skips nothing.
 type maskedLock struct {
-	anyID []byte // the text of a line up to the first masked credential in its lock's name
-	ownID []byte // the text up to the end of the wanted name or prefix
+	anyID []byte // the lock_key field up to the first masked credential
+	ownID []byte // the lock_key field up to the end of the queried name or prefix
 }
 
 func maskedLockOf(q audit.Query) maskedLock {

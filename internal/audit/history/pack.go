@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A history's main cost for a database is the number of its index records: about two for each event. So under load,
-// the index records of a batch are packed into a fixed number of buckets. The price is that a search has to read one
-// record for each batch, until the segment is complete and its records are merged.
+// The main cost to the database is the number of index records, about two per event. Under load, a batch's index
+// records are therefore packed into a fixed number of buckets. The trade-off is that a search must read one record per
+// batch until the segment is complete and its records are merged.
 const (
 	packEvents = 2048 // a batch with at least this many events goes into packed segments
 	buckets    = 1024 // number of buckets; part of the format, so it must never change
@@ -33,7 +33,7 @@ func pack(index map[int64][]byte) []Record {
 	return slices.DeleteFunc(records, func(r Record) bool { return r.Value == nil })
 }
 
-// unpack returns the values that have a tag, from one or more concatenated buckets. ok is false if the data is damaged.
+// unpack returns the values with the given tag from one or more concatenated buckets. ok is false if the data is corrupt.
 func unpack(packed []byte, tag uint32) (values []byte, ok bool) {
 	for len(packed) > tagSize {
 		size, n := binary.Varint(packed[tagSize:])

@@ -9,10 +9,10 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// RowsSuffix follows the path of a local store in the name of the file that has its usage and lists.
+// RowsSuffix is appended to a local store's path to name the file that holds its usage data and lists.
 const RowsSuffix = ".usage"
 
-// Host is a Storage that also keeps usage and lists beside the segments. They use its connections, and are closed with it.
+// Host is a Storage that also holds usage data and lists. They share its connections and are closed with it.
 type Host interface {
 	Usage() usage.Storage
 	Lists() lists.Storage
@@ -32,10 +32,10 @@ func OpenToRead(keeper audit.Keeper) (audit.History, error) {
 	return keeper.OpenHistory(audit.Retention{})
 }
 
-// Rows gives access to the usage and the lists that are stored beside a history.
+// Rows gives access to the usage data and lists stored alongside a history.
 type Rows struct {
 	Usage      usage.Storage
-	UsageSpace func() usage.SpaceLimits // returns the space for usage, as of the history's last write
+	UsageSpace func() usage.SpaceLimits // returns the space available for usage data, as of the history's last write
 	Lists      lists.Storage
 	Shared     bool // false if the rows are only in this gateway's memory
 }
@@ -43,14 +43,16 @@ type Rows struct {
 // UsageLocation returns the two storages that package usage needs.
 func (r Rows) UsageLocation() usage.Location { return usage.Location{Usage: r.Usage, Lists: r.Lists} }
 
-// The space for usage, in bytes: the minimum for hourly sums on a server, and the sizes for hours and days in memory.
+// Space for usage data, in bytes: the minimum for hourly totals on a server, and the limits for hourly and daily totals
+// in memory.
 const (
 	minHourBytes    = 2 << 20
 	memoryHourBytes = 16 << 20
 	memoryDayBytes  = 32 << 20
 )
 
-// RowsBeside returns the rows beside a history. For nil, or a history of another package, they are in memory.
+// RowsBeside returns the rows stored alongside a history. If the history is nil or comes from another package, it
+// returns in-memory rows.
 func RowsBeside(of audit.History) Rows {
 	if h, ok := of.(*History); ok {
 		if host, ok := h.storage.(Host); ok {
@@ -61,8 +63,8 @@ func RowsBeside(of audit.History) Rows {
 	return Rows{Usage: usage.InMemory(), UsageSpace: func() usage.SpaceLimits { return space }, Lists: lists.InMemory()}
 }
 
-// usageSpace passes on to package usage what the history learns about its server's space. Usage can't ask the Storage
-// itself, because that reports each sign of a shortage only once.
+// usageSpace relays the server's free space from the history to package usage. That package can't query the Storage
+// directly, because the Storage reports each sign of a shortage only once.
 type usageSpace struct {
 	mu        sync.Mutex
 	space     usage.SpaceLimits
@@ -78,8 +80,8 @@ func (u *usageSpace) get() usage.SpaceLimits {
 	return space
 }
 
-// set works out the space for usage from the history's allowed size and its used bytes. The hourly sums get half as
-// much as the history.
+// set computes the space for usage data from the history's allowed and current sizes. Hourly totals get half as much
+// space as the history.
 func (u *usageSpace) set(server FreeSpace, size, used int64) {
 	// Usage is short of space only if even an empty history would leave less than smallestSize.
 	space := usage.SpaceLimits{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, minHourBytes)}

@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/text/jsonline"
 )
 
-// requiredTexts returns texts that the line of each matching event contains. Most filters have no index, and looking
-// for their text is much faster than parsing each line.
+// requiredTexts returns substrings that every matching line must contain. Most filters have no index, and a substring
+// search is much faster than parsing each line.
 func requiredTexts(q audit.Query) (texts [][]byte) {
 	starts := []string{
 		q.ProxyRequestID, q.UserID, mask.CommonStart(q.LockKey), mask.CommonStart(q.LockPrefix), q.PathPrefix, q.KeyID, q.ProjectID,
@@ -20,7 +20,7 @@ func requiredTexts(q audit.Query) (texts [][]byte) {
 	}
 
 	for _, start := range starts {
-		if end := strings.IndexFunc(start, jsonline.HidesLine); end >= 0 { // 0.11.0 didn't escape these, so lines differ from here on
+		if end := strings.IndexFunc(start, jsonline.HidesLine); end >= 0 { // 0.11.0 didn't escape these characters, so match only what precedes them
 			start = start[:end]
 		}
 		if start != "" {
@@ -33,10 +33,10 @@ func requiredTexts(q audit.Query) (texts [][]byte) {
 	return texts
 }
 
-// startText returns the JSON of a string that begins like this.
+// startText returns start as a JSON string without the closing quote, for prefix matching.
 func startText(start string) []byte { return bytes.TrimSuffix(jsonline.Encode(start), []byte("\"\n")) }
 
-// statusTexts returns texts of which the line of each matching event contains one.
+// statusTexts returns one substring per status in q.AnyStatus. A matching line must contain one of them.
 func statusTexts(q audit.Query) (texts [][]byte) {
 	for _, status := range q.AnyStatus {
 		texts = append(texts, statusText(status))
@@ -55,7 +55,7 @@ func containsAll(line []byte, texts [][]byte) bool {
 	return true
 }
 
-// containsAny reports whether a line contains one of the texts, or there are none.
+// containsAny reports whether line contains any of texts. It returns true if texts is empty.
 func containsAny(line []byte, texts [][]byte) bool {
 	return len(texts) == 0 || slices.ContainsFunc(texts, func(text []byte) bool { return bytes.Contains(line, text) })
 }

@@ -8,23 +8,24 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// UsageSizer is a Storage that keeps usage in a limited memory.
+// UsageSizer is a Storage that keeps usage data on a server with limited memory.
 type UsageSizer interface {
 	// UsageSize returns the zero value if the server has no limit, or hides it.
 	UsageSize(ctx context.Context) (UsageSize, error)
 }
 
-// UsageSize says how much of a Redis's memory the usage takes. All numbers are bytes.
+// UsageSize describes how much Redis memory the usage data takes. All sizes are in bytes.
 type UsageSize struct {
-	Bytes int64 // size of all hours, days and months
+	Bytes int64 // total size of hourly, daily and monthly usage
 	Limit int64 // the server's maxmemory
-	Used  int64 // memory in use, which can exceed a Limit that was lowered
-	Spare int64 // space that is left for the history; may be negative
+	Used  int64 // memory in use; can exceed Limit if that was lowered
+	Spare int64 // space left for the history; may be negative
 
-	MayLoseDays bool // true if the server is nearly full, and usage is large enough for its days to be evicted
+	MayLoseDays bool // true if the server is nearly full and usage is large enough that daily data may be evicted
 }
 
-// UsageSizeBeside returns the size of the usage beside a history, or the zero value if its Storage isn't a UsageSizer.
+// UsageSizeBeside returns the size of the usage data stored alongside a history, or the zero value if its Storage isn't
+// a UsageSizer.
 func UsageSizeBeside(ctx context.Context, of audit.History) (UsageSize, error) {
 	if h, ok := of.(*History); ok {
 		if sizer, ok := h.storage.(UsageSizer); ok {
@@ -40,7 +41,7 @@ func (s UsageSize) IsLarge() bool { return s.Limit > 0 && s.Bytes >= max(s.Limit
 // IsSignificant reports whether usage takes at least a quarter of the memory.
 func (s UsageSize) IsSignificant() bool { return s.Limit > 0 && s.Bytes >= max(s.Limit, s.Used)/4 }
 
-// CausesShortage reports whether the server is short of space, with usage as a main cause.
+// CausesShortage reports whether the server is low on space and usage data is a major cause.
 func (s UsageSize) CausesShortage() bool { return s.IsSignificant() && s.Spare < smallestSize }
 
 // String returns a sentence for operators.

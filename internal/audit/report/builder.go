@@ -10,28 +10,28 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// DefaultMaxRows is the number of rows that a report or a trial keeps, unless its Question sets another.
+// DefaultMaxRows is the default row limit for a report or trial.
 const DefaultMaxRows = 100_000
 
-// Question says what a report adds up.
+// Question specifies which events a report covers and how they're grouped.
 type Question struct {
 	Filter   audit.Query
 	By       By
-	MaxRows  int  // further rows share one; 0 means DefaultMaxRows
-	HasChart bool // true if [Report.Minutes] is needed, whatever the rows are
+	MaxRows  int  // rows beyond this limit are combined into one; 0 means DefaultMaxRows
+	HasChart bool // true if [Report.Minutes] is needed regardless of By
 
-	HasProject bool // true if the source has selected a project, which Filter then lacks
+	HasProject bool // true if the source already filtered by project, in which case Filter doesn't
 }
 
-// hidesUnknownPaths reports whether paths that may not exist share one row. They don't if the question is about errors or
-// about one sender, because its errors are then what the reader looks for.
+// hidesUnknownPaths reports whether paths that might not exist are collapsed into one row. They stay separate when
+// filtering by status or sender, because those errors are then what the user is looking for.
 func (q *Question) hidesUnknownPaths() bool {
 	f := &q.Filter
 	hasSenderFilter := q.HasProject || cmp.Or(f.ProjectID, f.KeyID, f.UserID, f.Client) != ""
 	return f.Status == 0 && !hasSenderFilter
 }
 
-// Builder adds up events. It isn't safe for concurrent use.
+// Builder aggregates events into a Report. It isn't safe for concurrent use.
 type Builder struct {
 	question Question
 	reading  reading
@@ -40,17 +40,17 @@ type Builder struct {
 	endpoints *endpoint.Finder[tally]
 	minutes   map[int32]*tally
 
-	// Numbers of requests that summaries stand for.
-	sampled      int64 // requests without a credential, which the log files have
+	// Counts of requests that appear only in summaries.
+	sampled      int64 // requests without a credential, whose details are in the log files
 	unfiltered   int64 // requests that aren't counted, because a filter can't be applied to them
-	disconnected int64 // requests whose client left, after an unknown time
+	disconnected int64 // requests whose client disconnected after an unknown time
 
-	unfilteredStreams int64 // like unfiltered, for the ends of streams
+	unfilteredStreams int64 // like unfiltered, but for streams
 
-	isChartTruncated bool // true if a chart has had no space for a minute
+	isChartTruncated bool // true if the row limit kept a minute out of the chart
 }
 
-// NewBuilder returns a Builder without events.
+// NewBuilder returns an empty Builder.
 func NewBuilder(q Question) *Builder {
 	q.MaxRows = cmp.Or(q.MaxRows, DefaultMaxRows)
 	return &Builder{
@@ -59,7 +59,7 @@ func NewBuilder(q Question) *Builder {
 	}
 }
 
-// Add counts an event if it's about forwarded requests, and the filters select it. It doesn't keep the event.
+// Add counts an event if it concerns forwarded requests and matches the filters. It doesn't retain the event.
 func (b *Builder) Add(entry *audit.Entry) {
 	verdict := b.reading.check(entry)
 	if verdict == excluded {
@@ -104,7 +104,7 @@ func (b *Builder) noteSummary(e *audit.Event, v verdict) {
 	}
 }
 
-// rowOf returns the row of an event.
+// rowOf returns the row that e belongs to.
 func (b *Builder) rowOf(e *audit.Event) *tally {
 	q := &b.question
 
@@ -116,7 +116,7 @@ func (b *Builder) rowOf(e *audit.Event) *tally {
 		row = b.minuteOf(e)
 	case q.By != ByEndpoint:
 		row = b.row(q.By.label(e))
-	case q.Filter.Endpoint != "": // these events alone may have too few names for their {name}
+	case q.Filter.Endpoint != "": // the filtered events may have too few distinct names to be merged into {name}
 		row = b.row(Label{Name: q.Filter.Endpoint})
 	default:
 		request := endpoint.Request{Method: e.Method, Path: e.Path, Route: e.Route}
@@ -129,7 +129,7 @@ func (b *Builder) rowOf(e *audit.Event) *tally {
 	return row
 }
 
-// row returns the row with a label, or nil if there is no space for another. The few remarks always get one.
+// row returns the row for l, or nil if creating it would exceed MaxRows. The few remark rows are exempt from the limit.
 func (b *Builder) row(l Label) *tally {
 	row := b.rows[l]
 	if row == nil && (len(b.rows) < b.question.MaxRows || l.IsRemark) {
@@ -139,7 +139,7 @@ func (b *Builder) row(l Label) *tally {
 	return row
 }
 
-// minuteOf returns the row of an event's minute, or nil if there is no space for another.
+// minuteOf returns the row for e's minute, or nil if creating it would exceed MaxRows.
 func (b *Builder) minuteOf(e *audit.Event) *tally {
 	minute := minuteOf(e)
 	if b.minutes[minute] == nil && len(b.minutes) < b.question.MaxRows {
@@ -148,7 +148,7 @@ func (b *Builder) minuteOf(e *audit.Event) *tally {
 	return b.minutes[minute]
 }
 
-// Report returns the sums. Afterwards, the Builder can't be used.
+// Report returns the finished report. The Builder must not be used afterward.
 func (b *Builder) Report(source Source) *Report {
 	found := b.endpoints.Finish()
 	for name, row := range found.Rows {
@@ -175,13 +175,13 @@ func (b *Builder) Report(source Source) *Report {
 		}
 	}
 
-	if source.LacksEndEvents && r.total.streams != nil { // only a newer gateway can have recorded that stream
+	if source.LacksEndEvents && r.total.streams != nil { // these streams must have been recorded by a newer gateway
 		r.Caveats = append(r.Caveats, "This gateway is older than 0.13.0, so only interrupted streams are included. Ask a newer gateway.")
 	}
 	return r
 }
 
-// caveats returns a sentence for each way in which the report is incomplete, the gravest first.
+// caveats returns a sentence for each way in which the report is incomplete, most serious first.
 func (b *Builder) caveats(source Source, unknownIsVague bool) (all []string) {
 	addIf := func(applies bool, format string, args ...any) {
 		if applies {

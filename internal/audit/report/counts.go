@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// counts has a count for each key that was used, sorted by key. Most rows use few minutes and few durations, so this is
-// much smaller than an array or a map.
+// counts is a sparse set of counters, sorted by key. Most rows have few distinct minutes and durations, so this is much
+// smaller than an array or a map.
 type counts []count
 
 type count struct {
@@ -42,13 +42,13 @@ func (c *counts) highest() (highest int64) {
 	return highest
 }
 
-// histogram counts durations in buckets that each are 3 % wider than the last, as DDSketch does. So the middle of a
-// bucket is within 1.5 % of all its durations.
+// histogram counts durations in buckets that grow by 3% each, as in DDSketch. A bucket's midpoint is therefore within
+// 1.5% of every duration in it.
 type histogram struct{ counts }
 
 const (
 	bucketGrowth = 1.03
-	shortest     = 0.001 // milliseconds; events have no finer times
+	shortest     = 0.001 // resolution of event durations, in milliseconds
 )
 
 var bucketsPerE = 1 / math.Log(bucketGrowth)
@@ -57,13 +57,13 @@ func (h *histogram) observe(ms MS) {
 	h.add(int32(math.Floor(math.Log(max(float64(ms), shortest))*bucketsPerE)), 1)
 }
 
-// percentile returns the duration with the nearest rank, among n durations. Those that the histogram lacks count as 0.
+// percentile returns the nearest-rank percentile of n durations. If the histogram holds fewer, the rest count as 0.
 func (h *histogram) percentile(percent, n int64) MS {
 	if n == 0 {
 		return Unknown
 	}
 
-	longer := n - nearestRank(percent, n) // number of durations after the wanted one
+	longer := n - nearestRank(percent, n) // number of durations ranked above the percentile
 	for _, bucket := range slices.Backward(h.counts) {
 		if longer -= int64(bucket.n); longer < 0 {
 			return MS(math.Pow(bucketGrowth, float64(bucket.key)+0.5)).rounded()
@@ -72,5 +72,5 @@ func (h *histogram) percentile(percent, n int64) MS {
 	return 0
 }
 
-// nearestRank returns the place of a percentile among n sorted values, counted from 1.
+// nearestRank returns the 1-based rank of a percentile among n sorted values.
 func nearestRank(percent, n int64) int64 { return (percent*n + 99) / 100 }

@@ -8,10 +8,10 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// By says what the rows of a report are.
+// By is the dimension by which a report groups requests.
 type By string
 
-// The kinds of rows.
+// The supported dimensions.
 const (
 	ByEndpoint By = "endpoint"
 	ByRoute    By = "route"
@@ -26,26 +26,26 @@ const (
 	ByMinute   By = "minute"
 )
 
-// Bys lists the kinds of rows, the default first.
+// Bys lists the dimensions, starting with the default.
 var Bys = []By{ByEndpoint, ByRoute, ByProject, ByPlan, ByKey, ByUser, ByClient, ByAgent, ByUpstream, ByStatus, ByMinute}
 
 // HasProject reports whether each row belongs to a project.
 func (by By) HasProject() bool { return by == ByProject || by == ByKey || by == ByUser }
 
-// takesSummaries reports whether a flood's summary says which row its requests belong to.
+// takesSummaries reports whether a flood summary has enough detail to be grouped by this dimension.
 func (by By) takesSummaries() bool { return by == ByProject || by == ByStatus || by == ByMinute }
 
-// needsCredential reports whether only a request with a credential can have a value.
+// needsCredential reports whether this dimension applies only to requests with a credential.
 func (by By) needsCredential() bool { return by.HasProject() || by == ByPlan }
 
-// MinuteLayout is the form of a minute's name, in UTC. The filters since and until take it too.
+// MinuteLayout is the time layout for the names of minute rows, in UTC. The since and until filters also accept it.
 const MinuteLayout = "2006-01-02 15:04"
 
 // Label names a row.
 type Label struct {
-	Name      string // the value that its requests share; for a project, its id
-	ProjectID string // the project of a project, key or user
-	IsRemark  bool   // true if Name is a remark in parentheses, so that no filter selects the row
+	Name      string // the value that the row is grouped by; for a project, its ID
+	ProjectID string // set for project, key and user rows
+	IsRemark  bool   // true if Name is a remark like "(none)", which can't be used as a filter
 }
 
 var (
@@ -59,7 +59,8 @@ func (l Label) clone() Label {
 	return Label{strings.Clone(l.Name), strings.Clone(l.ProjectID), l.IsRemark}
 }
 
-// label returns the row of an event. Endpoints aren't known until all events are, so it's not for those.
+// label returns the label of e's row. It doesn't support ByEndpoint, because endpoints aren't known until all events
+// have been read.
 func (by By) label(e *audit.Event) Label {
 	l := Label{Name: by.value(e)}
 	switch {

@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// durations adds up one time of some requests, and knows the request for which it was longest.
+// durations aggregates one timing across requests and tracks the slowest request.
 type durations struct {
 	histogram histogram
-	micros    int64 // their sum in whole numbers, so that it doesn't depend on the order
+	micros    int64 // sum in microseconds; an integer, so that it doesn't depend on event order
 	longest   MS
 	longestID string
 }
@@ -19,11 +19,11 @@ func (d *durations) add(ms MS, requestID string) {
 	d.updateLongest(ms, requestID)
 }
 
-// updateLongest keeps the longest duration. The id decides a tie, so that the order of events doesn't.
+// updateLongest records ms if it's the longest duration so far. Ties are broken by ID so that event order doesn't matter.
 func (d *durations) updateLongest(ms MS, requestID string) {
 	if ms > d.longest || (ms == d.longest && requestID > d.longestID) {
 		d.longest = ms
-		d.longestID = strings.Clone(requestID) // otherwise it would keep the whole event
+		d.longestID = strings.Clone(requestID) // avoid retaining the whole event
 	}
 }
 
@@ -36,8 +36,8 @@ func (d *durations) merge(from *durations) {
 func (d *durations) count() int64 { return d.histogram.sum() }
 func (d *durations) sum() MS      { return MS(d.micros) / 1000 }
 
-// percentile returns Unknown without durations. The longest one is known exactly, so a rare endpoint shows the same time
-// as its event.
+// percentile returns the given percentile, or Unknown if there are no durations. The top rank uses the exact maximum,
+// so a rarely used endpoint shows the same duration as its audit event.
 func (d *durations) percentile(percent int64) MS {
 	n := d.count()
 	if n > 0 && nearestRank(percent, n) == n {

@@ -11,13 +11,14 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// minFailures is the number of failures from which they're worth a sentence.
+// minFailures is the minimum number of failures worth reporting.
 const minFailures = 10
 
 // FailureStatuses are the statuses that a failed request can have, for [audit.Query.AnyStatus].
 var FailureStatuses = []int{5, eventcode.StatusClientLeft, http.StatusMisdirectedRequest}
 
-// Failures counts failed requests for one sentence, which names the endpoint with the most. It isn't safe for concurrent use.
+// Failures counts failed requests and summarizes them in a sentence that names the worst endpoint. It isn't safe for
+// concurrent use.
 type Failures struct {
 	ignoredRoutes map[string]bool
 
@@ -28,13 +29,13 @@ type Failures struct {
 	lacksPaths    bool // true if some of the counted requests have no path
 }
 
-// NewFailures returns a Failures that leaves out the requests of some routes.
+// NewFailures returns a Failures that skips requests to ignoredRoutes.
 func NewFailures(ignoredRoutes map[string]bool) *Failures {
 	add := func(into, from *int64) { *into += *from }
 	return &Failures{ignoredRoutes: ignoredRoutes, endpoints: endpoint.NewFinder(DefaultMaxRows, add)}
 }
 
-// Add counts an event if it's about failed requests.
+// Add counts an event if it describes failed requests.
 func (f *Failures) Add(entry *audit.Entry) {
 	switch e := &entry.Event; {
 	case e.Operation != audit.Forward, brokeOff(e), f.ignoredRoutes[e.Route]:
@@ -48,7 +49,8 @@ func (f *Failures) Add(entry *audit.Entry) {
 	}
 }
 
-// addSummary counts a flood only if all of its requests count. A summary has neither their times nor their routes.
+// addSummary counts a flood summary only if all of its requests are certain to qualify, since it records neither
+// durations nor routes.
 func (f *Failures) addSummary(e *audit.Event) {
 	switch {
 	case hasFailed(e) && len(f.ignoredRoutes) == 0:
@@ -61,13 +63,13 @@ func (f *Failures) addSummary(e *audit.Event) {
 
 // SearchedEvents describes the events that a Failures was given.
 type SearchedEvents struct {
-	Span           time.Duration // they're those of this time before now
-	IsIncomplete   bool          // true if some of them may be missing
+	Span           time.Duration // how far back from now the search went
+	IsIncomplete   bool          // true if some events may be missing
 	IsOfOneGateway bool
 }
 
-// Sentence returns a text like "In the last 5 minutes, 148 requests failed; 140 of them were POST /pay.", or "" if only a few
-// have failed. Afterwards, the Failures can't be used.
+// Sentence returns text like "In the last 5 minutes, 148 requests failed; 140 of them were POST /pay.", or "" if only a
+// few failed. f must not be used afterward.
 func (f *Failures) Sentence(s SearchedEvents) string {
 	if f.total < minFailures {
 		return ""
@@ -89,7 +91,7 @@ func (f *Failures) Sentence(s SearchedEvents) string {
 	}
 }
 
-// worstEndpoint returns the endpoint with the most failures. The name decides a tie, so that the sentence doesn't flap.
+// worstEndpoint returns the endpoint with the most failures. Ties are broken by name so that the sentence doesn't flap.
 func (f *Failures) worstEndpoint() (worst string, most int64) {
 	for name, n := range f.endpoints.Finish().Rows {
 		if *n > most || (*n == most && name < worst) {
@@ -107,7 +109,7 @@ func countText(n int64, mayBeMore bool) string {
 	return humanize.Count(n)
 }
 
-// lengthText returns a text like "5 minutes" or "80 seconds". It rounds up to a second.
+// lengthText formats d like "5 minutes" or "80 seconds", rounding up to whole seconds.
 func lengthText(d time.Duration) string {
 	seconds := int64((d + time.Second - 1) / time.Second)
 	if seconds > 60 && seconds%60 == 0 {

@@ -15,32 +15,32 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// Limit is a rate limit that a Trial tries.
+// Limit is a rate limit for a Trial to simulate.
 type Limit struct {
-	Field  string // its name in the policy
+	Field  string // name of the policy field
 	Number int64
 }
 
-// LimitFields are the fields that menus offer. Other periods can be tried too.
+// LimitFields lists the fields offered in menus. A Trial supports other periods too.
 var LimitFields = []string{
 	limitdef.RequestsPerMinute, limitdef.CallerPerMinute, limitdef.IPPerMinute,
 	"requests_per_second", "requests_per_10s", "requests_per_15m", "requests_per_hour",
 	"caller_requests_per_second", "caller_requests_per_10s", "caller_requests_per_15m", "caller_requests_per_hour",
 }
 
-// LimitChoices says for people which fields can be tried.
+// LimitChoices is a human-readable list of the fields that a Trial supports.
 const LimitChoices = "requests_per_minute, caller_requests_per_minute and ip_requests_per_minute, " +
 	"or the first two with another period, like requests_per_hour or caller_requests_per_10s"
 
-// CanTry reports whether a field can be tried. A day can be only on a route: elsewhere, it counts just the billable
-// requests, and events don't say which those are.
+// CanTry reports whether a Trial supports field. Daily limits are supported only on a route. Elsewhere they count only
+// billable requests, which events don't identify.
 func CanTry(field string, onRoute bool) bool {
 	window := limitdef.OnRoute(field)
 	return field == limitdef.IPPerMinute || (window.Unit == limitdef.Requests && (onRoute || window.Period < limitdef.Day))
 }
 
-// ParseLimit reads a text like requests_per_minute=300, for all requests or for those of one route. The error is worded to
-// follow "must be".
+// ParseLimit parses text like requests_per_minute=300. onRoute is true if the limit applies to a single route. The
+// error is worded to follow "must be".
 func ParseLimit(text string, onRoute bool) (Limit, error) {
 	field, number, _ := strings.Cut(text, "=")
 	field = strings.TrimSpace(field)
@@ -69,13 +69,13 @@ func (l Limit) String() string { return fmt.Sprintf("%s=%d", l.Field, l.Number) 
 // Period returns the length of the limit's windows. It's 0 for the zero Limit.
 func (l Limit) Period() time.Duration { return limitdef.Of(l.Field).Period }
 
-// LeastSpan returns the span that a trial needs: two windows, because a shorter span may not contain a whole one.
+// LeastSpan returns the minimum time range for a trial: two windows, because a shorter range might not contain a complete one.
 func (l Limit) LeastSpan() time.Duration { return 2 * l.Period() }
 
-// IsPerMinute reports whether the limit's windows are minutes.
+// IsPerMinute reports whether the limit uses one-minute windows.
 func (l Limit) IsPerMinute() bool { return l.Period() == time.Minute }
 
-// The words for those whose requests a limit counts.
+// The kinds of sender that a limit can apply to.
 const (
 	SenderProject = "project"
 	SenderCaller  = "caller" // a user, or a visitor with an anon key
@@ -84,18 +84,18 @@ const (
 
 var senders = map[limitdef.Owner]string{limitdef.Project: SenderProject, limitdef.Caller: SenderCaller, limitdef.Address: SenderVisitor}
 
-// Sender returns the word for those whose requests the limit counts.
+// Sender returns the kind of sender that the limit applies to.
 func (l Limit) Sender() string { return senders[limitdef.Of(l.Field).Owner] }
 
-// counter is what a limit has one count for.
+// counter identifies one of a limit's counters.
 type counter struct {
 	Label
-	scope string // tells the counts of one row apart: a visitor's gateway
-	realm string // tells rows with the same label apart: a user's issuer
-	part  int64  // tells the stretches of time apart, for periods under a minute; see windowOf
+	scope string // a visitor's gateway; distinguishes counters within a row
+	realm string // a user's issuer; distinguishes rows with the same label
+	part  int64  // time partition for periods under a minute; see windowOf
 }
 
-// counterOf returns the count that a request goes into, or false if the limit doesn't apply to it.
+// counterOf returns the counter for a request and whether the limit applies to the request.
 func (l Limit) counterOf(e *audit.Event) (c counter, applies bool) {
 	kind := auth.Kind(e.CredentialKind)
 	hasIdentity := kind != "" && kind != auth.Platform && e.ProjectID != ""
@@ -114,8 +114,8 @@ func (l Limit) counterOf(e *audit.Event) (c counter, applies bool) {
 	return counter{Label: Label{Name: e.ProjectID, ProjectID: e.ProjectID}}, hasIdentity
 }
 
-// windowOf returns the number of the window in which a request arrived. Windows under a minute are too many for one sorted
-// list, so they are split into parts, which each take a counter.
+// windowOf returns the index of the window in which a request arrived. Periods under a minute produce too many windows
+// for one sorted list, so they're split into parts with one counter each.
 func (l Limit) windowOf(e *audit.Event) (window int32, part int64) {
 	const windowsPerPart = 1 << 14
 

@@ -9,46 +9,48 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// Source is what the reader of the events knows about them.
+// Source describes where the events came from and what may be missing.
 type Source struct {
-	IsFiles bool      // true for log files, whose events themselves have to show whether successes were recorded
-	End     time.Time // the time up to which it has looked for events; zero for files
-	Covered Period    // the times of the first and the last event in files; zero for a history
+	IsFiles bool      // true for log files, where only the events reveal whether successes were recorded
+	End     time.Time // end of the searched time range; zero for files
+	Covered Period    // times of the first and last events in the files; zero for a history
 
-	// MissesSpan is true if files end before the filter's span, or begin after it. Then no setting is to blame.
+	// MissesSpan is true if the files lie entirely outside the filter's time range, so that missing events can't be
+	// blamed on a setting.
 	MissesSpan bool
 
-	// ReadBackTo is zero unless the reader has run out of time. It then lacks the events before this time, and has to say so.
+	// ReadBackTo is zero unless the reader timed out. In that case, events before this time are missing, and the reader
+	// must tell the user.
 	ReadBackTo time.Time
 
-	// Omits is the gateway's sentence about the forwarded requests that it doesn't record. It's empty if it records all.
+	// Omits is the gateway's description of which forwarded requests it doesn't record, or "" if it records them all.
 	Omits string
-	// OmitsAll is true if that includes errors.
+	// OmitsAll is true if the gateway doesn't even record errors.
 	OmitsAll bool
-	// LacksEndEvents is true if a gateway of 0.12.0 or before was asked, which can't select them.
+	// LacksEndEvents is true if the queried gateway is 0.12.0 or earlier and so can't select end events.
 	LacksEndEvents bool
-	// Losses has a sentence for each other reason why events may be missing.
+	// Losses lists any other reasons why events may be missing, one sentence each.
 	Losses []string
 }
 
-// NeedsDetails reports whether a query has a filter that a flood's summary can't answer.
+// NeedsDetails reports whether q filters on a field that flood summaries lack.
 func NeedsDetails(q audit.Query) bool {
 	return cmp.Or(q.UserID, q.KeyID, q.Plan, q.Client, q.PathPrefix, q.Route, q.Endpoint, q.Upstream) != "" || max(q.SlowerThan, q.LongerThan) > 0
 }
 
-// WithoutDetails returns a query with only the filters that a summary can answer. A history has to be asked that one, or
-// it would leave the summaries out.
+// WithoutDetails returns q with only the filters that apply to summaries. Use it when querying a history, which would
+// otherwise omit the summaries.
 func WithoutDetails(q audit.Query) audit.Query {
 	return audit.Query{Classes: []audit.Class{audit.Forwarded}, ProjectID: q.ProjectID, Status: q.Status, Since: q.Since, Until: q.Until}
 }
 
-// reading applies the filters to events, and notes what the events lack.
+// reading filters events and tracks what information they're missing.
 type reading struct {
 	filter, forSummaries audit.Query
 	needsPlan            bool
 	successes            successes
 
-	withoutPlan int64 // number of events of 0.9.0 that may have the plan that is needed
+	withoutPlan int64 // number of 0.9.0 events that might match, but whose plan is unknown
 }
 
 func newReading(filter audit.Query, byPlan bool) reading {
@@ -58,13 +60,13 @@ func newReading(filter audit.Query, byPlan bool) reading {
 	}
 }
 
-// verdict says whether the filters select an event.
+// verdict is the result of matching an event against the filters.
 type verdict int
 
 const (
 	excluded verdict = iota
 	selected
-	undecided // a summary that lacks what a filter needs
+	undecided // a summary that lacks a filtered field
 )
 
 func (r *reading) check(e *audit.Entry) verdict {
@@ -80,7 +82,7 @@ func (r *reading) check(e *audit.Entry) verdict {
 		return r.checkSummary(e)
 	}
 
-	if isRequest { // a stream that the gateway has ended is recorded with the setting errors too
+	if isRequest { // skip streams: those that the gateway ends are recorded even with the "errors" setting
 		r.successes.note(e)
 	}
 	if r.needsPlan && predatesPlans(&e.Event) && e.ProjectID != "" {
@@ -108,7 +110,7 @@ func (r *reading) checkSummary(e *audit.Entry) verdict {
 	return selected
 }
 
-// omits returns a sentence if successes weren't recorded, and otherwise "".
+// omits returns an explanation if successes weren't recorded, or "" otherwise.
 func (r *reading) omits(source Source) string {
 	if source.IsFiles && !source.MissesSpan && !r.successes.hasAny {
 		return "The files have no forwarded request that succeeded; to record those, set GATEWAY_AUDIT_FORWARDED=all."

@@ -9,54 +9,54 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// Report has the sums of a Builder. It never changes, so it's safe for concurrent use.
+// Report holds a Builder's results. It's immutable, so it's safe for concurrent use.
 type Report struct {
 	By      By
-	Caveats []string // a sentence for each way in which the report is incomplete, the gravest first
+	Caveats []string // a sentence for each way in which the report is incomplete, most serious first
 
 	rows    map[Label]*tally
 	minutes map[int32]*tally
 	total   tally
 
-	start, end  time.Time // the span that was searched; either may be zero
-	isTruncated bool      // true if the search has stopped at start, before it had read all
+	start, end  time.Time // the searched time range; either may be zero
+	isTruncated bool      // true if the search stopped early and only got back as far as start
 
 	hasSuccesses    bool // false if only errors were recorded
-	hasStatusFilter bool // true with a filter on the status
-	hasSampled      bool // true if summaries stand for requests without a credential
-	countsSampled   bool // true if the total has those requests
+	hasStatusFilter bool
+	hasSampled      bool // true if some requests without a credential appear only in summaries
+	countsSampled   bool // true if the total includes the sampled requests
 }
 
-// Row is a row of a report. A figure that the events don't give is Unknown.
+// Row is a row of a report. Values that can't be derived from the events are Unknown.
 type Row struct {
 	Label
 
 	Requests, Status4xx, Status5xx int64
 	Failed                         int64
 	FailedShare                    Share // the share of the row's requests that failed
-	BrokeOff                       int64 // number of responses that broke off after their headers
+	BrokeOff                       int64 // number of responses interrupted after their headers
 
-	P50, P95, P99 MS // durations by the nearest rank, within 2 %
+	P50, P95, P99 MS // nearest-rank duration percentiles, accurate to 2%
 	OverheadP95   MS
 	QueueP95      MS    // a request that didn't wait counts as 0
 	TotalTime     MS    // sum of the durations
-	TimeShare     Share // the row's share of all durations
+	TimeShare     Share // the row's share of the report's total time
 	Peak          int64 // number of requests that arrived in the busiest clock minute
 
-	First, Last time.Time // arrivals; zero in a row without requests
+	First, Last time.Time // first and last arrival times; zero if the row has no requests
 	SlowestID   string    // id of the slowest request; may be empty
 
 	Streams Streams
 }
 
-// Other4xx returns the number of requests with a 4xx that haven't failed. People see this instead of Status4xx, so that no
-// request is in two columns.
+// Other4xx returns the number of 4xx responses that don't count as failures. Tables show it instead of Status4xx so
+// that no request appears in two columns.
 func (r *Row) Other4xx() int64 { return r.Status4xx + r.Status5xx - r.Failed }
 
-// Order says by which figure rows are sorted, the highest first.
+// Order is the metric by which rows are sorted, highest first.
 type Order string
 
-// The orders.
+// The supported sort orders.
 const (
 	OrderRequests Order = "requests"
 	OrderTime     Order = "time"
@@ -65,7 +65,7 @@ const (
 	OrderPeak     Order = "peak"
 )
 
-// Orders lists the orders, the default first.
+// Orders lists the sort orders, starting with the default.
 var Orders = []Order{OrderRequests, OrderTime, OrderP95, OrderFailed, OrderPeak}
 
 func (o Order) figure(r *Row) float64 {
@@ -83,7 +83,7 @@ func (o Order) figure(r *Row) float64 {
 	return float64(r.Requests)
 }
 
-// Table is the first rows of a report.
+// Table holds the top rows of a report.
 type Table struct {
 	Rows  []Row
 	Rest  *Row // the sum of the other rows; nil if there are none
@@ -93,7 +93,7 @@ type Table struct {
 	Streams *StreamTable // nil if no stream has ended
 }
 
-// Columns says which columns a table for people has. The others would be empty, or repeat another column.
+// Columns specifies which columns to display. The others would be empty or redundant.
 type Columns struct {
 	Project  bool // the project of a key or a user
 	Results  bool // Other4xx and Failed
@@ -104,7 +104,8 @@ type Columns struct {
 	Last     bool
 }
 
-// Table returns up to limit rows. Minutes ignore both arguments: they're in order, and all are there.
+// Table returns up to limit rows in the given order. With ByMinute, it ignores both arguments and returns every minute
+// in chronological order.
 func (r *Report) Table(order Order, limit int) Table {
 	t := Table{Total: r.row(Label{Name: "(total)", IsRemark: true}, &r.total), Shows: r.columns()}
 	if r.hasSampled && !r.countsSampled {
@@ -132,7 +133,7 @@ func (r *Report) Table(order Order, limit int) Table {
 	return t
 }
 
-// split returns the first rows, and the sum of the others, which is nil if there are none.
+// split returns the first limit rows and the total of the rest, which is nil if there are none.
 func (r *Report) split(rows []Row, limit int) (first []Row, rest *Row) {
 	if len(rows) <= limit {
 		return rows, nil
@@ -143,13 +144,13 @@ func (r *Report) split(rows []Row, limit int) (first []Row, rest *Row) {
 		sum.merge(r.rows[row.Label])
 	}
 	label := Label{Name: "(" + humanize.Quantity(int64(len(rows)-limit), "more row") + ")", IsRemark: true}
-	return slices.Clone(rows[:limit]), new(r.rowAmongOthers(label, &sum)) // a cached table would otherwise keep all rows
+	return slices.Clone(rows[:limit]), new(r.rowAmongOthers(label, &sum)) // clone so that a cached table doesn't retain every row
 }
 
-// longestFilled is the longest span whose empty minutes are shown.
+// longestFilled is the longest time range, in minutes, for which empty minutes are shown.
 const longestFilled = 24 * 60
 
-// Minutes returns a row for each minute, the oldest first. It needs ByMinute or HasChart. A row's name has MinuteLayout.
+// Minutes returns one row per minute, oldest first, named in MinuteLayout format. It requires ByMinute or HasChart.
 func (r *Report) Minutes() (rows []Row) {
 	minutes := slices.Sorted(maps.Keys(r.minutes))
 	if len(minutes) == 0 {
@@ -171,8 +172,8 @@ func (r *Report) Minutes() (rows []Row) {
 	return rows
 }
 
-// lastMinute returns the last minute to show, given the first and the last one with events. It goes on to the end of the
-// search, because a silence until now is worth seeing.
+// lastMinute returns the last minute to show, given the first and last minutes with events. It extends the range to the
+// end of the search so that users can see if traffic has stopped.
 func (r *Report) lastMinute(first, last int32) int32 {
 	if searched := int32(r.end.Add(-1).Unix() / 60); !r.end.IsZero() && searched-first <= longestFilled { //nolint:gosec // see minuteOf
 		return max(last, searched)
@@ -188,7 +189,7 @@ func (r *Report) minuteRow(minute int32, t *tally) Row {
 	return row
 }
 
-// rowAmongOthers is like row, but leaves out the share of failures if some of the row's requests may be in summaries.
+// rowAmongOthers is like row, but omits FailedShare if some of the row's requests may be hidden in summaries.
 func (r *Report) rowAmongOthers(label Label, t *tally) Row {
 	row := r.row(label, t)
 
@@ -208,12 +209,12 @@ func (r *Report) row(label Label, t *tally) Row {
 		FailedShare: Unknown, TimeShare: Unknown, Peak: Unknown,
 		P50: Unknown, P95: Unknown, P99: Unknown, OverheadP95: Unknown, QueueP95: Unknown, TotalTime: Unknown,
 	}
-	if !r.hasSuccesses { // figures of errors alone would mislead
+	if !r.hasSuccesses { // statistics based only on errors would be misleading
 		return row
 	}
 
 	row.Peak = t.minutes.highest()
-	if !r.hasStatusFilter { // otherwise "100 %" would read as if every request failed
+	if !r.hasStatusFilter { // with a status filter, "100%" would suggest that every request failed
 		row.FailedShare = shareOf(t.failed, t.requests)
 	}
 
@@ -248,10 +249,10 @@ func (r *Report) columns() Columns {
 // IsEmpty reports whether no event was counted.
 func (r *Report) IsEmpty() bool { return !r.HasRequests() && r.total.streams == nil }
 
-// HasRequests is false if the report is empty, or has only the ends of streams that began before its span.
+// HasRequests reports whether the report contains any requests. Streams that began before its time range don't count.
 func (r *Report) HasRequests() bool { return !r.total.first.IsZero() }
 
-// Heading says in one or two sentences how many requests the report has, and of which span.
+// Heading returns one or two sentences that give the report's request count and time range.
 func (r *Report) Heading(now time.Time) string {
 	t := &r.total
 	switch {
@@ -265,8 +266,8 @@ func (r *Report) Heading(now time.Time) string {
 		r.silenceText(now) + ". Latency is measured up to the response headers."
 }
 
-// silenceText returns a text like ", but none since 03:25" if the search ends about now, and its last minute was silent.
-// Otherwise the heading's rate would pass for the current one.
+// silenceText returns text like ", but none since 03:25" if the search runs up to the present and its last minute had
+// no requests. Without it, the heading's rate could be mistaken for the current rate.
 func (r *Report) silenceText(now time.Time) string {
 	last := r.total.last
 	endsNow := now.Sub(r.end) < time.Minute

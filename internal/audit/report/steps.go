@@ -6,21 +6,20 @@ import (
 	"time"
 )
 
-// Step is a row for one or more minutes. Its name is that of its first minute.
+// Step is a row that covers one or more minutes. It's named after its first minute.
 type Step struct {
 	Row
 	Start, End time.Time
-	IsPartial  bool // true if the search has covered only a part of the step
+	IsPartial  bool // true if the search covered only part of the step
 }
 
-// stepMinutes are the lengths of steps, up to a day.
+// stepMinutes lists the step lengths in minutes, up to a day.
 var stepMinutes = []int32{1, 2, 5, 10, 15, 30, 60, 120, 360, 720, 1440}
 
-// Steps is like Minutes, but for a chart: it joins minutes until there are at most limit steps, and leaves none out. The
-// limit must be at least 2.
+// Steps is like Minutes, but for charts: it combines minutes into at most limit steps, with no gaps. limit must be at least 2.
 //
-// The steps begin no earlier than the search. A search goes by responses, so it finds a few requests that arrived before its
-// start, and their minute would look like a drop.
+// Minutes before the start of the search are dropped. A search selects requests by when they got a response, so it
+// finds a few that arrived earlier, and their minute would look like a dip in traffic.
 func (r *Report) Steps(limit int32) (steps []Step) {
 	searchedFrom := int32(r.start.Unix() / 60) //nolint:gosec // see minuteOf
 	minutes := slices.DeleteFunc(slices.Sorted(maps.Keys(r.minutes)), func(minute int32) bool { return minute < searchedFrom })
@@ -29,7 +28,7 @@ func (r *Report) Steps(limit int32) (steps []Step) {
 	}
 
 	first := minutes[0]
-	if r.isTruncated { // a chart has to tell the minutes without events from those that weren't read
+	if r.isTruncated { // the chart must distinguish empty minutes from unread ones
 		first = searchedFrom
 	}
 	last := r.lastMinute(first, minutes[len(minutes)-1])
@@ -50,7 +49,7 @@ func (r *Report) Steps(limit int32) (steps []Step) {
 	return steps
 }
 
-// stepLength returns the number of minutes in the shortest step that fits a span into limit steps.
+// stepLength returns the shortest step length, in minutes, that covers first to last in at most limit steps.
 func stepLength(first, last, limit int32) (length int32) {
 	fits := func() bool { return last/length-first/length < limit }
 	for _, length = range stepMinutes {

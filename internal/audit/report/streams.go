@@ -8,26 +8,26 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
-// Streams has the figures of a row's streams that have ended in the report's span. Their times begin when the request
-// arrives. A figure that the events don't give is Unknown.
+// Streams holds statistics for a row's streams that ended within the report's time range. Durations are measured from
+// the arrival of the request. Values that can't be derived from the events are Unknown.
 type Streams struct {
 	Ends
 
 	FirstByteP95   MS
-	P50, P95       MS    // times until the end
-	TotalTime      MS    // sum of the times until the end
-	TimeShare      Share // the row's share of all streams' time
+	P50, P95       MS    // stream duration percentiles
+	TotalTime      MS    // sum of the stream durations
+	TimeShare      Share // the row's share of the report's total stream time
 	Sent, Received int64 // bytes
 	LongestID      string
 }
 
-// Ends counts streams, and the sides that have ended them.
+// Ends counts streams, both in total and by what ended them.
 type Ends struct {
 	Count                                 int64
 	ByAPI, ByClient, ByPolicy, ByShutdown int64
 }
 
-// streamTally adds up the streams of one row.
+// streamTally aggregates the streams in one row.
 type streamTally struct {
 	ends               Ends
 	firstBytes, totals durations
@@ -72,7 +72,7 @@ func (s *streamTally) merge(from *streamTally) {
 	s.firstBytes.merge(&from.firstBytes)
 }
 
-// streams returns the figures of a tally, which may be nil.
+// streams returns the statistics for t, which may be nil.
 func (r *Report) streams(t *streamTally) Streams {
 	s := Streams{FirstByteP95: Unknown, P50: Unknown, P95: Unknown, TotalTime: Unknown, TimeShare: Unknown, Sent: Unknown, Received: Unknown}
 	if t == nil {
@@ -80,7 +80,7 @@ func (r *Report) streams(t *streamTally) Streams {
 	}
 
 	s.Ends = t.ends
-	if !r.hasSuccesses || t.totals.count() == 0 { // figures of the streams that were cut off alone would mislead
+	if !r.hasSuccesses || t.totals.count() == 0 { // statistics based only on interrupted streams would be misleading
 		return s
 	}
 
@@ -95,15 +95,16 @@ func (r *Report) streams(t *streamTally) Streams {
 	return s
 }
 
-// StreamTable is the first rows of a report that have streams. Its total is that of the Table.
+// StreamTable holds the top rows among those with streams. Its total is in Table.Total.
 type StreamTable struct {
-	Note string // says what the figures cover
+	Note string // explains what the statistics cover
 	Rows []Row
 	Rest *Row // the sum of the other rows; nil if there are none
 }
 
-// streamTable returns nil if no stream has ended. Minutes stay in order. Other rows are sorted by their streams' time,
-// because a few long streams outweigh many short ones, or with OrderP95 by their p95.
+// streamTable builds the stream table, or returns nil if no stream ended. Minute rows stay in chronological order.
+// Other rows are sorted by total stream time, because a few long streams outweigh many short ones. OrderP95 sorts them
+// by p95 instead.
 func (r *Report) streamTable(all []Row, order Order, limit int) *StreamTable {
 	if r.total.streams == nil {
 		return nil

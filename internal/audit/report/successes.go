@@ -9,21 +9,22 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// onlyErrorsFor is how long a span has to begin or end without a success to get a warning.
+// onlyErrorsFor is the shortest errors-only stretch at either end of the time range that triggers a warning.
 const onlyErrorsFor = 10 * time.Minute
 
-// successes notes when forwarded requests succeeded. Log files have no other sign of the gateways' audit setting.
+// successes tracks when forwarded requests succeeded. In log files, this is the only clue to the gateways' audit setting.
 type successes struct {
 	span audit.Query
 
-	hasAny         bool   // true if there is one, also outside the span
+	hasAny         bool   // true if any request succeeded, even outside the span
 	all, succeeded Period // times of the responses within the span
 
-	// With GATEWAY_AUDIT_STRICT, the log has the successes of customers even with errors. Only a stranger's shows all.
+	// GATEWAY_AUDIT_STRICT logs customers' successes even with GATEWAY_AUDIT_FORWARDED=errors, so only an anonymous
+	// success proves that the setting was "all".
 	isStrict, hasAnonymous bool
 }
 
-// Period is the first and the last of some times. It's zero if there are none.
+// Period holds the earliest and latest of a set of times. It's zero if the set is empty.
 type Period struct{ First, Last time.Time }
 
 func (p *Period) isEmpty() bool { return p.First.IsZero() }
@@ -39,7 +40,7 @@ func (p *Period) Add(at time.Time) {
 }
 
 func (s *successes) note(e *audit.Entry) {
-	isFenced := e.LockKey != "" // those are recorded with the setting errors too
+	isFenced := e.LockKey != "" // fenced requests are recorded even with the "errors" setting
 	isSuccess := e.OK() && !isFenced
 	s.hasAny = s.hasAny || isSuccess
 	if !s.span.Matches(e) {
@@ -59,7 +60,7 @@ func (s *successes) noteFirstLine(e *audit.Entry) { s.isStrict = s.isStrict || s
 const onlyCustomers = "The files contain only customers' successful requests, as GATEWAY_AUDIT_STRICT writes them. Unless GATEWAY_AUDIT_FORWARDED " +
 	"was all, the figures exclude those without a credential or with an anon key."
 
-// caveats returns a sentence for each part of the span in which either all requests failed, or successes weren't recorded.
+// caveats returns a warning for each part of the time range in which either every request failed or successes weren't recorded.
 func (s *successes) caveats(source Source) (all []string) {
 	switch {
 	case !source.IsFiles, !s.hasAny, s.all.isEmpty():
@@ -78,7 +79,7 @@ func (s *successes) caveats(source Source) (all []string) {
 		}
 	}
 
-	// The format drops fractions of a second, and --until excludes its own time.
+	// Add a second to --until, because it's exclusive and the format drops fractional seconds.
 	addIfLong("begins", s.succeeded.First.Sub(s.all.First), "--since", s.succeeded.First)
 	addIfLong("ends", s.all.Last.Sub(s.succeeded.Last), "--until", s.succeeded.Last.Add(time.Second))
 	return all

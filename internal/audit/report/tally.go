@@ -6,18 +6,18 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// tally adds up the events of one row.
+// tally aggregates the events in one row.
 type tally struct {
 	requests, status4xx, status5xx, failed, brokeOff int64
 
-	first, last time.Time // arrivals
-	minutes     counts    // requests by the minute of their arrival
+	first, last time.Time // first and last arrival times
+	minutes     counts    // request counts by arrival minute
 
-	// Only of the requests whose time counts.
+	// These timings exclude summaries and refusals.
 	durations        durations
 	overheads, waits histogram
 
-	streams *streamTally // nil if none has ended
+	streams *streamTally // nil if no stream has ended
 }
 
 func (t *tally) add(e *audit.Event) {

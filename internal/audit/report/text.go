@@ -14,7 +14,7 @@ import (
 // MS is a duration in milliseconds, or Unknown.
 type MS float64
 
-// Unknown is a figure that the events don't give.
+// Unknown marks a value that can't be derived from the events.
 const Unknown = -1
 
 // rounded returns the duration with four significant digits.
@@ -23,7 +23,7 @@ func (ms MS) rounded() MS {
 	return MS(rounded)
 }
 
-// String formats a duration for people, like "0.42 ms", "14 ms" or "1.6 s". It returns "" for Unknown.
+// String formats the duration for display, like "0.42 ms", "14 ms" or "1.6 s". It returns "" for Unknown.
 func (ms MS) String() string {
 	switch {
 	case ms < 0:
@@ -52,7 +52,7 @@ func shareOf(part, whole int64) Share {
 	return Share(part) / Share(whole)
 }
 
-// String formats a share like "32%". Only all and nothing give 100 % and 0 %. It returns "" for Unknown.
+// String formats the share like "32%", but never rounds it to 0% or 100%. It returns "" for Unknown.
 func (s Share) String() string {
 	switch {
 	case s < 0:
@@ -65,8 +65,8 @@ func (s Share) String() string {
 	return fmt.Sprintf("%.0f%%", 100*float64(s))
 }
 
-// Times says where a request has spent its time, like "overhead 1.4 ms, queue 80 ms, API 1.6 s". It returns "" for an
-// event that doesn't divide its duration.
+// Times returns a breakdown of a request's duration, like "overhead 1.4 ms, queue 80 ms, API 1.6 s", or "" if the event
+// doesn't have one.
 func Times(e *audit.Event) string {
 	overhead := Overhead(e)
 	switch {
@@ -97,7 +97,7 @@ func EndText(e *audit.Event) string {
 	return text
 }
 
-// Bytes formats a size for people, like "500 B" or "12 kB". It returns "" for Unknown.
+// Bytes formats a size for display, like "500 B" or "12 kB". It returns "" for Unknown.
 func Bytes(n int64) string {
 	if n < 0 {
 		return ""
@@ -105,7 +105,7 @@ func Bytes(n int64) string {
 	return humanize.DecimalSize(n)
 }
 
-// spanText returns a text like "from 04:51 to 05:06 UTC". It has dates unless both times are of today.
+// spanText returns text like "from 04:51 to 05:06 UTC". It includes dates unless both times are today.
 func spanText(first, last, now time.Time) string {
 	layout := "15:04"
 	if last.Sub(first) < 2*time.Minute {
@@ -121,7 +121,8 @@ func isSameDay(a, b time.Time) bool {
 	return a.UTC().Format(time.DateOnly) == b.UTC().Format(time.DateOnly)
 }
 
-// rateText returns a text like ", 18 a second", in the shortest unit that gives at least 2. A moment has no rate.
+// rateText returns text like ", 18 a second", using the shortest unit that gives a rate of at least 2. It returns "" if
+// span is under a second.
 func rateText(requests int64, span time.Duration) string {
 	if span < time.Second {
 		return ""

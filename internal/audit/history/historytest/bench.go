@@ -10,13 +10,13 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history"
 )
 
-// NewStorage returns an empty storage on a server of its own, and a function that asks the database for its size in bytes.
+// NewStorage returns an empty storage on a dedicated server, and a function that reports the database size in bytes.
 type NewStorage func(*testing.B) (storage history.Storage, used func() int64)
 
-// Bench measures how much space events take, and how the time to find an id grows with their number.
+// Bench measures how much space events take and how ID lookups scale with the number of events.
 func Bench(b *testing.B, newStorage NewStorage) {
 	for _, kind := range []eventKind{lockEvents, forwardedWith(0), forwardedWith(1), forwardedWith(3)} {
-		for _, batch := range []int{1, 20, 1000, 5000} { // the last goes into packed segments
+		for _, batch := range []int{1, 20, 1000, 5000} { // the largest size triggers packed segments
 			b.Run(fmt.Sprintf("write/%s/batch=%d", kind.name, batch), func(b *testing.B) { benchWrite(b, newStorage, kind, batch) })
 		}
 	}
@@ -27,7 +27,7 @@ func Bench(b *testing.B, newStorage NewStorage) {
 	}
 }
 
-// eventKind makes the events of a benchmark.
+// eventKind generates events for a benchmark.
 type eventKind struct {
 	name    string
 	entries func(n int) []*audit.Entry
@@ -39,7 +39,7 @@ func forwardedWith(furtherIDs int) eventKind {
 	return eventKind{fmt.Sprint("further-ids=", furtherIDs), func(n int) []*audit.Entry { return forwardedEntries(n, furtherIDs) }}
 }
 
-// benchAnyID finds events by their trace id, among 500,000 that have three further ids each. It reports the median.
+// benchAnyID reports the median time to find an event by trace ID among 500,000 events with three extra IDs each.
 func benchAnyID(b *testing.B, newStorage NewStorage, batch int) {
 	storage, _ := newStorage(b)
 	h := start(b, storage)
@@ -81,7 +81,7 @@ func benchWrite(b *testing.B, newStorage NewStorage, kind eventKind, batch int) 
 	b.ReportMetric(float64(counted)/float64(b.N*events), "counted-B/event")
 }
 
-// benchFind searches two histories alternately, so that other load on the machine slows both alike. It reports medians.
+// benchFind alternates between two histories so that background load affects both equally. It reports medians.
 func benchFind(b *testing.B, newStorage NewStorage, batch int) {
 	finders := []func() time.Duration{newFinder(b, newStorage, 100_000, batch), newFinder(b, newStorage, 1_000_000, batch)}
 	var times [2][]time.Duration
@@ -99,7 +99,7 @@ func benchFind(b *testing.B, newStorage NewStorage, batch int) {
 	b.ReportMetric(large/small, "ratio")
 }
 
-// newFinder fills a history. Each call of the result finds another id, and returns how long that took.
+// newFinder fills a history and returns a function that times the lookup of a different ID on each call.
 func newFinder(b *testing.B, newStorage NewStorage, events, batch int) func() time.Duration {
 	storage, _ := newStorage(b)
 	h := start(b, storage)
@@ -122,7 +122,7 @@ func start(b *testing.B, storage history.Storage) audit.History {
 	return h
 }
 
-// fill adds events, and returns 1,000 of them.
+// fill appends events and returns a sample of 1,000.
 func fill(b *testing.B, h audit.History, kind eventKind, events, batch int) (samples []*audit.Entry) {
 	for added := 0; added < events; added += batch {
 		entries := kind.entries(min(batch, events-added))

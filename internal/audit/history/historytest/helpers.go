@@ -52,7 +52,7 @@ func Entries(class audit.Class, n int) []*audit.Entry {
 	return entries
 }
 
-// Open opens a history until the end of the test.
+// Open opens a history that is closed when the test ends.
 func Open(t testing.TB, keeper audit.Keeper, r audit.Retention) audit.History {
 	t.Helper()
 	h, err := keeper.OpenHistory(r)
@@ -61,7 +61,7 @@ func Open(t testing.TB, keeper audit.Keeper, r audit.Retention) audit.History {
 	return h
 }
 
-// Append adds entries, or fails the test.
+// Append appends entries and fails the test on error.
 func Append(t testing.TB, h audit.History, entries ...*audit.Entry) {
 	t.Helper()
 	if err := h.Append(t.Context(), entries); err != nil {
@@ -69,7 +69,7 @@ func Append(t testing.TB, h audit.History, entries ...*audit.Entry) {
 	}
 }
 
-// Find returns the result of a query, or ends the test.
+// Find runs a query and stops the test on error.
 func Find(t testing.TB, h audit.History, q audit.Query) audit.Page {
 	t.Helper()
 	page, err := h.Find(t.Context(), q)

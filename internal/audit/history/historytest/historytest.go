@@ -1,4 +1,4 @@
-// Package historytest has the conformance suite and the benchmarks of audit.History.
+// Package historytest provides the conformance suite and benchmarks for audit.History.
 package historytest
 
 import (
@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
-// Run tests the history of a keeper that nothing else uses meanwhile.
+// Run runs the conformance suite against keeper. Nothing else may use keeper while it runs.
 func Run(t *testing.T, keeper audit.Keeper) {
 	for name, test := range map[string]func(*testing.T, audit.Keeper){
 		"finds the same as a full scan":        findsLikeScan,
@@ -58,7 +58,7 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 		e.ProjectID = projects[random.IntN(2)]
 		e.LockKey = []string{"a", "ab", "<\"\x00é"}[random.IntN(3)]
 		if i%10 == 0 {
-			e.LockKey = keyedNames[i/300] // each writer has one form, like gateways of different releases
+			e.LockKey = keyedNames[i/300] // each writer uses a different form, like gateways running different releases
 		}
 		e.UserID = []string{"u", "u2", "<\"é"}[random.IntN(3)]
 		e.Path = []string{"/a", "/a/<\"", "/b"}[random.IntN(3)]
@@ -128,7 +128,7 @@ func findsInShortPages(t *testing.T, h audit.History, q audit.Query, all []*audi
 	}
 }
 
-// findsLargeBatch starts a packed segment with a large batch. Small ones then complete it, so that its records are merged.
+// findsLargeBatch starts a packed segment with a large batch, then fills it with small batches to trigger a merge.
 func findsLargeBatch(t *testing.T, keeper audit.Keeper) {
 	h := Open(t, keeper, audit.Retention{Size: 16 << 20})
 	all := Entries(audit.Renewal, 3400)

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// forwardedEntries returns n typical forwarded requests, each with up to three further ids.
+// forwardedEntries returns n typical forwarded requests, each with up to three extra IDs.
 func forwardedEntries(n, furtherIDs int) []*audit.Entry {
 	entries := make([]*audit.Entry, n)
 	for i := range entries {
@@ -31,7 +31,7 @@ func forwardedEntries(n, furtherIDs int) []*audit.Entry {
 	return entries
 }
 
-// findsAnyID allows so little scanning that only the index can find the oldest event.
+// findsAnyID sets MaxScan so low that the oldest event can only be found through the index.
 func findsAnyID(t *testing.T, keeper audit.Keeper) {
 	h := Open(t, keeper, audit.Retention{})
 	e := forwardedEntries(1, 3)[0].Event
@@ -48,7 +48,7 @@ func findsAnyID(t *testing.T, keeper audit.Keeper) {
 	}
 }
 
-// findsUnindexedID covers the events of 0.11.0, which have a load balancer's id in their line, but not in the index.
+// findsUnindexedID covers events written by 0.11.0, which recorded the load balancer's request ID but didn't index it.
 func findsUnindexedID(t *testing.T, keeper audit.Keeper) {
 	h := Open(t, keeper, audit.Retention{})
 	e := Event(audit.Forwarded, time.Now().Add(-time.Hour))

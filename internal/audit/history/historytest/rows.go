@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists/liststest"
 )
 
-// runRows tests the usage and the lists that are stored beside the history.
+// runRows tests the usage data and lists stored alongside the history.
 func runRows(t *testing.T, keeper audit.Keeper) {
 	rows := history.RowsBeside(Open(t, keeper, audit.Retention{}))
 	if !rows.Shared {
