@@ -17,8 +17,8 @@ import (
 const connectSteps = 10
 
 // limitEachStep makes a connection attempt time out per response rather than as a whole. A dead address is skipped just
-// as quickly, while a distant one gets the time it needs. The last remaining address uses the forLast timeout instead
-// of usual.
+// as quickly, while a distant one gets the time it needs. forLast is the timeout for the last remaining address, and
+// usual is the timeout for the others.
 func limitEachStep(c *pgconn.Config, usual, forLast time.Duration) {
 	c.ConnectTimeout = connectSteps * forLast
 	addresses := watchLookups(c)
