@@ -9,7 +9,8 @@ import (
 )
 
 // PressureOn returns how busy conn's listener is, both overall and within the client's share. Call it while the
-// connection's request is being handled. A listener supplied by an embedding app never reports pressure.
+// connection's request is being handled. It reports no pressure if conn didn't come from a [Listener], as when an
+// embedding app runs its own server.
 //
 // A connection or HTTP/2 stream is busy while its request is being handled, including while it waits, streams a
 // response or carries a WebSocket. All other connections can be evicted, so a lock holder can connect as long as busy
@@ -30,7 +31,7 @@ func PressureOn(conn net.Conn) shares.Pressure {
 	}
 
 	share := shares.Space{Size: l.share(), Used: int(c.counts.busy.Load())}
-	if c.stream != nil { // the stream limit also caps a load balancer, apart from its WebSockets and other HTTP/1.1 requests
+	if c.stream != nil { // a load balancer's streams have their own cap, which excludes WebSockets and other HTTP/1.1 requests
 		others := share.Used - int(c.counts.busyStreams.Load())
 		share.Size = min(share.Size, others+maxClientHTTP2Conns*clientStreams)
 	}

@@ -149,8 +149,8 @@ func (c *Conn) handle(w http.ResponseWriter, r *http.Request) {
 	}
 	c.pacer.count(-1, -1)
 
-	// The stream no longer counts toward any limit, so it must not hold on to memory. If a write stays blocked, the
-	// client has stopped reading from the whole connection, so close it.
+	// The stream has ended and no longer counts as handled, so a write must not keep its memory alive. If one stays
+	// blocked, the client has stopped reading from the whole connection, so close it.
 	if !s.IsComplete() && !c.config.IsShared {
 		detached := make(chan struct{})
 		defer close(detached)
