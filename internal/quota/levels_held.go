@@ -79,7 +79,7 @@ func (h *heldLevels) take(all limits, decides bool) (refusedBy *limit) {
 	return nil
 }
 
-// settle adjusts the local buckets to the request's actual cost and releases its permits, unless keepsPermits is set.
+// settle adjusts the local buckets to the request's actual cost. Unless keepsPermits is set, it also releases the permits.
 func (h *heldLevels) settle(credits int64, keepsPermits bool) {
 	c := &h.limiter.levels
 	c.mu.Lock()

@@ -52,7 +52,7 @@ func (c Costs) Most(wanted, given string, value int64) int64 {
 
 func isConvertible(l Limit) bool { return l.IsForAPI() && l.Period > 0 && !l.OnRoute }
 
-// overlapping returns how many windows of the second length can overlap a window of the first, when both are aligned to
+// overlapping returns how many windows of length other can overlap a window of length one, when both are aligned to
 // midnight. For example, the 10-minute window starting at 00:10 overlaps two 15-minute windows.
 func overlapping(one, other time.Duration) int64 {
 	latestStart := other - greatestCommonDivisor(one, other) // measured from the start of the other window

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
-// FillPastAndPresent records a request and its caller in each of two hours: one in a past month, and the next hour.
+// FillPastAndPresent records a request and its caller twice: once in a past month and once an hour from now.
 func FillPastAndPresent(t *testing.T, s usage.Storage) {
 	t.Helper()
 	e := Requests(uuid.New(), 1)

@@ -144,7 +144,8 @@ func (d *deployment) moveWithCopy() {
 	d.startAll()
 }
 
-// restoreOverItself restores a backup into the store it came from. It first removes a day, as a full Redis would.
+// restoreOverItself restores a backup into the store it came from. Between the backup and the restore, it removes a
+// day, as a full Redis would.
 func (d *deployment) restoreOverItself() {
 	backup := d.backUp()
 	d.serve(d.upTo(time.Minute))
