@@ -1,5 +1,5 @@
 // Package costrule defines the cost_field syntax and the reasons why a request may be billed an estimate instead of the
-// cost reported by the API. The policy, proxy and status code all share it.
+// cost reported by the API. It's shared by the policy, the proxy and the status checks.
 package costrule
 
 import (

@@ -31,7 +31,7 @@ func (r *Reservation) kindsOfShares() (hasPermit, hasQuota bool) {
 	return hasPermit, hasQuota
 }
 
-// takeBuckets removes all buckets from the reservation and returns those that were charged an amount other than credits.
+// takeBuckets removes all buckets from the reservation and returns those whose charge differs from the actual cost.
 func (r *Reservation) takeBuckets(credits int64) []Share {
 	buckets := r.buckets
 	r.buckets = nil
