@@ -107,9 +107,9 @@ func endsLater(a, b *Run) bool { return a != nil && (b == nil || a.EndedAt.After
 
 // deadline returns the time at which the job becomes overdue, unless it's running then.
 func (r record) deadline() time.Time {
-	// The default overdue time is three times the period, which is half of --every. The default is measured from the
-	// start of the last success, and a custom overdue time from its end. Clients round both numbers up to whole
-	// seconds, so the division rounds up too.
+	// The default overdue time is three times the period, and the period is half of --every. The default is measured
+	// from the start of the last success, and a custom overdue time from its end. Clients round both numbers up to
+	// whole seconds, so the division rounds up too.
 	isDefault := (r.OverdueSeconds+2)/3 == r.PeriodSeconds
 	switch {
 	case r.LastSuccess == nil:
