@@ -7,7 +7,8 @@
 // Three terms are used throughout:
 //
 //   - A refusal is a 4xx from the gateway itself, other than 499. It counts as a request but is excluded from latencies.
-//   - A request failed if it got a 5xx or a 421 from the API, or if its client disconnected after two seconds or more.
+//   - A request failed if it got any 5xx, if the API returned 421, or if its client disconnected after two seconds
+//     or more.
 //   - Overhead is a request's duration minus its queue and upstream times. It includes time spent in the store.
 //
 // Events don't map one-to-one to requests. A summary represents many requests in a flood and records only their project

@@ -249,7 +249,8 @@ func (r *Report) columns() Columns {
 // IsEmpty reports whether no event was counted.
 func (r *Report) IsEmpty() bool { return !r.HasRequests() && r.total.streams == nil }
 
-// HasRequests reports whether the report contains any requests. Streams that began before its time range don't count.
+// HasRequests reports whether the report contains any requests or interrupted responses. It returns false if the report
+// has only end events, from streams that began before its time range.
 func (r *Report) HasRequests() bool { return !r.total.first.IsZero() }
 
 // Heading returns one or two sentences that give the report's request count and time range.
