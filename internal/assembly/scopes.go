@@ -17,7 +17,7 @@ const (
 	maxLoggedScopes        = 20               // keys logged per hour; many providers give each token a new ID
 )
 
-// ignoredScopes warns when a key is used whose scope claim is ignored. The zero value is ready to use.
+// ignoredScopes warns about the use of keys whose scope claim is ignored. The zero value is ready to use.
 type ignoredScopes struct {
 	mu          sync.Mutex
 	lastUse     time.Time

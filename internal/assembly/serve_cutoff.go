@@ -14,7 +14,7 @@ import (
 
 const (
 	cutOffTime         = 500 * time.Millisecond // how long to wait for all requests to end
-	maxCutOffTime      = 5 * time.Second        // limit for pending charges and end events, as long as they make progress
+	maxCutOffTime      = 5 * time.Second        // longest wait for pending charges and end events, if their number keeps falling
 	cutOffPollInterval = 10 * time.Millisecond  // time between checks
 	cutOffStall        = cutOffTime / 2         // how long an HTTP/2 connection may block writes before it's reset
 )

@@ -42,7 +42,7 @@ func (f *finder) trust() {
 }
 
 // forwardedHeaders warns about each X-Forwarded header that is trusted without being listed in GATEWAY_TRUSTED_HEADERS.
-// It also warns if per-caller limits can't tell clients apart because X-Forwarded-For is ignored.
+// It also warns if per-caller limits can't tell anonymous clients apart because X-Forwarded-For is ignored.
 func (f *finder) forwardedHeaders() {
 	for _, header := range forwardedHeaders {
 		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })

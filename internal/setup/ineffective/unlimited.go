@@ -22,7 +22,7 @@ func (f *finder) openByDefault(routes []*routing.Route) {
 	for _, r := range routes {
 		switch {
 		case r.Given.Auth != "", r.IPRequestsPerMinute.Value > 0:
-		case r.Cost > 0, r.IsLimited(): // covered by avoidableLimits, whose warning auth: optional wouldn't silence
+		case r.Cost > 0, r.IsLimited(): // avoidableLimits already warns, even with an explicit "auth: optional"
 		case r.Prefix == "":
 			f.warnings = append(f.warnings, f.policy.Warning(0, "paths without a route",
 				why+"add the route / with auth: required, or with auth: optional if that is intended, or set GATEWAY_PROXY_AUTH"))

@@ -9,7 +9,7 @@ import (
 )
 
 // dateAndTime matches ISO 8601 timestamps and common variants: a space instead of "T", no seconds, or "UTC" instead of
-// "Z". It also accepts a space before the zone offset, because an unescaped "+" in a URL decodes to a space.
+// "Z". It also accepts a space in place of the zone offset's "+", because an unescaped "+" in a URL decodes to a space.
 var dateAndTime = regexp.MustCompile(`(?i)^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(?:[.,]\d+)?)? ?(?:Z|UTC|GMT|([-+ ])(\d\d):?(\d\d)?(?: UTC)?)?$`)
 
 // ParseTime parses a time from a flag or query parameter. It accepts a date, a month, a date and time, a duration
