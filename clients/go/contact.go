@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// longestOutage is how long a failed request is repeated, if the caller has set no limit.
-const longestOutage = time.Minute
+// maxOutage is how long a failed request is repeated, if the caller has set no limit.
+const maxOutage = time.Minute
 
-// contact records whether one call has ever reached the gateway.
+// retrier records whether one call has ever reached the gateway.
 //
 // At first, a response from something else, such as a proxy's 404, means that the URL is wrong. Once the call has
 // reached the gateway, the URL is right, and such a response is an outage.
-type contact struct {
+type retrier struct {
 	reached bool
 
 	// canReport reports whether a run's result could still be reported under its lease. It's nil until a job's work has
@@ -22,8 +22,8 @@ type contact struct {
 	canReport func() bool
 }
 
-// isHopeless reports whether repeating a request that has failed with this error is pointless.
-func (c *contact) isHopeless(err error) bool {
+// shouldGiveUp reports whether repeating a request that has failed with this error is pointless.
+func (c *retrier) shouldGiveUp(err error) bool {
 	if isFromGateway(err) {
 		c.reached = true
 		waitsForKey := isKeyRefused(err) && c.canReport != nil && c.canReport()
@@ -33,10 +33,10 @@ func (c *contact) isHopeless(err error) bool {
 }
 
 // retry calls send until it succeeds, retrying is pointless, or the time until has come.
-func (c *contact) retry(ctx context.Context, until time.Time, send func() error) error {
+func (c *retrier) retry(ctx context.Context, until time.Time, send func() error) error {
 	for {
 		err := send()
-		if err == nil || c.isHopeless(err) || hasCode(err, codeHeld) || isLost(err) {
+		if err == nil || c.shouldGiveUp(err) || hasCode(err, codeHeld) || isLost(err) {
 			return err
 		}
 

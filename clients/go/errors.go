@@ -85,7 +85,7 @@ type Error struct {
 	oldKey     bool          // true if the key was refused, but the key file has a new key by now
 	job        *jobState     // job state that comes with lease_limit_reached, if the acquire has asked for it
 	noTunnel   bool          // true if a proxy has refused to connect, so the request wasn't sent
-	through    string        // words that name the proxy, if the response may be its own
+	viaProxy   string        // words that name the proxy, if the response may be its own
 }
 
 // Error implements error.
@@ -97,7 +97,7 @@ func (e *Error) Error() string {
 	if e.RequestID != "" {
 		text += ", request " + e.RequestID
 	}
-	return text + e.through + ")"
+	return text + e.viaProxy + ")"
 }
 
 // newError returns a [*HeldError] or an [*Error].
@@ -157,8 +157,8 @@ func retryAfter(header http.Header) time.Duration {
 	return time.Duration(min(seconds, 60)) * time.Second
 }
 
-// inLock adds the key of the lock to an error.
-func inLock(key string, err error) error {
+// wrapWithKey adds the key of the lock to an error.
+func wrapWithKey(key string, err error) error {
 	if err == nil {
 		return nil
 	}

@@ -22,7 +22,7 @@ func (e noResponseError) Unwrap() error { return e.error }
 
 // noGateway returns the error for a successful response that a gateway wouldn't send.
 func (c *Client) noGateway() error {
-	return setupError{fmt.Errorf("invalid response%s: it doesn't come from a gateway, so check the URL", c.through())}
+	return setupError{fmt.Errorf("invalid response%s: it doesn't come from a gateway, so check the URL", c.viaProxy())}
 }
 
 // isMismatch reports whether a connection failed because client and server don't trust each other,

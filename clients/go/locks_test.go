@@ -169,7 +169,7 @@ func TestWithLock_DoesNotWaitForItself(t *testing.T) {
 }
 
 func TestOnce_ChecksItsArgumentsBeforeTheWork(t *testing.T) {
-	for key, period := range map[string]time.Duration{"short": time.Second, "long": longestLease + 1, strings.Repeat("n", 124): time.Hour} {
+	for key, period := range map[string]time.Duration{"short": time.Second, "long": maxLeaseAge + 1, strings.Repeat("n", 124): time.Hour} {
 		if _, err := newTestClient(nil).Once(t.Context(), key, period, nil); err == nil {
 			t.Errorf("%s: no error for %v", key, period)
 		}

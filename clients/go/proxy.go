@@ -11,8 +11,8 @@ import (
 
 const proxyWantsPassword = "The proxy needs a valid user and password: put them in its URL."
 
-// through returns " through the proxy HOST" for a message, or "" if the client connects directly.
-func (c *Client) through() string {
+// viaProxy returns " through the proxy HOST" for a message, or "" if the client connects directly.
+func (c *Client) viaProxy() string {
 	roundTripper := c.HTTPClient.Transport
 	if roundTripper == nil {
 		roundTripper = http.DefaultTransport
@@ -35,10 +35,10 @@ func (c *Client) through() string {
 	return " through the proxy " + proxy.Host
 }
 
-// noteProxy names the proxy in an error response, unless that comes from the gateway.
-func (c *Client) noteProxy(err error) error {
+// annotateProxy names the proxy in an error response, unless that comes from the gateway.
+func (c *Client) annotateProxy(err error) error {
 	if e, ok := errors.AsType[*Error](err); ok && !isFromGateway(err) {
-		e.through = c.through()
+		e.viaProxy = c.viaProxy()
 	}
 	return err
 }

@@ -32,9 +32,9 @@ type jobState struct {
 // finishedRun is a run whose work has returned.
 type finishedRun struct {
 	Run
-	ended    instant
-	reason   string // why the run has failed; may be empty
-	expected bool   // true if the gateway keeps marks, and so expects a report of the run
+	ended       instant
+	reason      string // why the run has failed; may be empty
+	needsReport bool   // true if the gateway keeps marks, and so expects a report of the run
 }
 
 // failureReason says why work has failed, given its context and its error. It's never the text of the error, which may
@@ -91,7 +91,7 @@ func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, 
 	lingering, cancel := linger(ctx, releaseLinger) // without the mark, another worker would repeat the job
 	defer cancel()
 
-	until := time.Now().Add(longestOutage)
+	until := time.Now().Add(maxOutage)
 	inTime := a.check() > 0
 	endedAt, err := a.reportSuccess(lingering, until)
 	lostEarly := isLost(err) && inTime && !a.maybeReleased
@@ -104,10 +104,10 @@ func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, 
 		return a.writeMark(ctx, last)
 	}
 
-	a.releasing.Do(func() {
+	a.releaseOnce.Do(func() {
 		a.stop()
 		if lostEarly {
-			a.released = a.lost(err)
+			a.releaseErr = a.lost(err)
 		}
 	})
 	return endedAt, err
@@ -121,7 +121,7 @@ func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (ended
 	delete(r.header, headerToken)
 	r.onHeader = func(header http.Header) { endedAt, _ = time.Parse(time.RFC3339, header.Get(headerRecorded)) }
 
-	err = a.contact.retry(ctx, until, func() error {
+	err = a.retrier.retry(ctx, until, func() error {
 		a.addReport(r, fmt.Sprintf("succeeded; period=%d", wholeSeconds(a.period)/time.Second))
 		err := a.client.send(ctx, r, nil)
 		a.maybeReleased = a.maybeReleased || !hadNoEffect(err)
@@ -140,7 +140,7 @@ func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (ended
 // acquireAgain takes the lock again after the lease has ended, and reports whether that has worked.
 func (a *acquisition) acquireAgain(ctx context.Context, until time.Time) bool {
 	r := a.request(http.MethodPost, newUUID())
-	err := a.contact.retry(ctx, until, func() error {
+	err := a.retrier.retry(ctx, until, func() error {
 		_, err := a.extend(ctx, r)
 		return err
 	})
@@ -150,5 +150,5 @@ func (a *acquisition) acquireAgain(ctx context.Context, until time.Time) bool {
 // Forget makes the gateway stop watching a job that was retired, so that it's no longer overdue. The job's
 // mark stays. If the gateway doesn't watch such a job, the error is an [*Error] with the code not_found.
 func (c *Client) Forget(ctx context.Context, key string) error {
-	return inLock(key, c.send(ctx, request{method: http.MethodDelete, path: lockPath(key) + "/job"}, nil))
+	return wrapWithKey(key, c.send(ctx, request{method: http.MethodDelete, path: lockPath(key) + "/job"}, nil))
 }
