@@ -8,25 +8,25 @@ import (
 	"time"
 )
 
-// tick is how often a lease checks the clocks. One long timer wouldn't do: timers don't count the time during
-// which the machine was asleep.
+// tick is how often a lease checks the clocks. A single long timer wouldn't work, because timers pause while the
+// machine is asleep.
 const tick = 500 * time.Millisecond
 
-// instant is a moment on two clocks. The monotonic clock stands still while a Linux machine is
-// asleep, and the wall clock can be set back.
+// instant is a point in time read from two clocks. Neither is enough on its own: the monotonic clock stops while a
+// Linux machine is asleep, and the wall clock can be set back.
 type instant struct{ monotonic, wall time.Time }
 
 func (c *Client) now() instant {
-	return instant{monotonic: time.Now(), wall: c.wallClock().Round(0)} // Round removes the monotonic time
+	return instant{monotonic: time.Now(), wall: c.wallClock().Round(0)} // Round(0) strips the monotonic reading
 }
 
-// since returns how much time has passed, on the clock that has advanced further.
+// since returns the time elapsed since t, according to whichever clock has advanced further.
 func (c *Client) since(t instant) time.Duration {
 	now := c.now()
 	return max(now.monotonic.Sub(t.monotonic), now.wall.Sub(t.wall))
 }
 
-// sleep waits for d, and reports whether ctx is still active after that. It returns early if ctx ends.
+// sleep waits until d has elapsed or ctx is done, and reports whether ctx is still active.
 func sleep(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -39,7 +39,7 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// linger returns a context that ends d later than ctx, or d from now if ctx has ended already.
+// linger returns a context that outlives ctx by d. If ctx is already done, d is measured from now.
 func linger(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 	later, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
@@ -52,7 +52,7 @@ func linger(ctx context.Context, d time.Duration) (context.Context, context.Canc
 	}
 }
 
-// jitter changes d by up to 10 %, so that workers that started together don't stay in step.
+// jitter randomly adjusts d by up to 10%, so that workers that started together don't stay in lockstep.
 func jitter(d time.Duration) time.Duration { return between(d*9/10, d*11/10) }
 
 func between(shortest, longest time.Duration) time.Duration {

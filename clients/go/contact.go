@@ -7,22 +7,23 @@ import (
 	"time"
 )
 
-// maxOutage is how long a failed request is repeated, if the caller has set no limit.
+// maxOutage is how long to retry a failed request if the caller hasn't set a limit.
 const maxOutage = time.Minute
 
-// retrier records whether one call has ever reached the gateway.
+// retrier decides which errors a call retries, based on whether the call has ever reached the gateway.
 //
-// At first, a response from something else, such as a proxy's 404, means that the URL is wrong. Once the call has
-// reached the gateway, the URL is right, and such a response is an outage.
+// Until it has, a response from another server, such as a proxy's 404, means that the URL is wrong. Afterward, the URL
+// is known to be correct, so the same response is treated as an outage.
 type retrier struct {
 	reached bool
 
-	// canReport reports whether a run's result could still be reported under its lease. It's nil until a job's work has
-	// returned. Giving up then would cost a run, so a refused key counts as an outage: it may be replaced in time.
+	// canReport reports whether the lease still has time left for reporting a run's result. It's nil until a job's work
+	// returns. Giving up at that point would leave the run unrecorded, so a refused key is retried like an outage, in
+	// case the key is replaced in time.
 	canReport func() bool
 }
 
-// shouldGiveUp reports whether repeating a request that has failed with this error is pointless.
+// shouldGiveUp reports whether it's pointless to retry a request that failed with err.
 func (c *retrier) shouldGiveUp(err error) bool {
 	if isFromGateway(err) {
 		c.reached = true
@@ -32,7 +33,7 @@ func (c *retrier) shouldGiveUp(err error) bool {
 	return !c.reached && isPermanent(err)
 }
 
-// retry calls send until it succeeds, retrying is pointless, or the time until has come.
+// retry calls send until it succeeds, retrying is pointless, or the next attempt would miss the deadline.
 func (c *retrier) retry(ctx context.Context, until time.Time, send func() error) error {
 	for {
 		err := send()
@@ -50,8 +51,8 @@ func (c *retrier) retry(ctx context.Context, until time.Time, send func() error)
 	}
 }
 
-// isFromGateway reports whether the error is a gateway's response. Proxies may have error codes too, but don't
-// return the request id.
+// isFromGateway reports whether err is a response from a gateway. Proxies may return error codes too, but they don't
+// return the request ID.
 func isFromGateway(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	if !ok {

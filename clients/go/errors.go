@@ -10,30 +10,30 @@ import (
 	"time"
 )
 
-// ErrLost means that the lock was lost before the work had ended. Another worker may have run at the
-// same time. Check for it with [errors.Is].
+// ErrLost means that the lock was lost before the work finished, so another worker may have run concurrently. Check for
+// it with [errors.Is].
 var ErrLost = errors.New("lock lost")
 
 // ErrWorkTimeout means that the work took longer than [WorkTimeout] allows. That ends the lease, so
 // the error matches [ErrLost] too.
 var ErrWorkTimeout = errors.New("the work timed out")
 
-// ErrNested means that the caller asked for a lock while running under it, with the context of its
-// lease or as a command of gateway run.
+// ErrNested means that the caller requested a lock that it already holds, either through the lease in its context or
+// because it was started by "gateway run".
 var ErrNested = errors.New("the caller already runs under this lock, so it would wait for itself")
 
-// ErrNotRecorded means that the work of [Client.Once] or [Client.Every] has succeeded, but has left no mark.
+// ErrNotRecorded means that the work passed to [Client.Once] or [Client.Every] succeeded, but the success couldn't be recorded.
 var ErrNotRecorded = errors.New("the job has succeeded, but that couldn't be recorded, so another worker may run it again")
 
-// HeldError means that another worker holds the lock. The times are those of the gateway's clock.
+// HeldError means that another worker holds the lock. Its times are on the gateway's clock.
 type HeldError struct {
-	Holder      string // name of the holder, for people
+	Holder      string // human-readable name of the holder
 	AcquiredAt  time.Time
 	AvailableAt time.Time // when the lock becomes free if the holder does nothing
-	Position    int       // position in the line after a wait, counted from 1; 0 if the gateway doesn't report it
+	Position    int       // 1-based queue position after a wait; 0 if the gateway doesn't report it
 
 	response *Error
-	waited   bool      // true if the gateway has confirmed the request to wait
+	waited   bool      // true if the gateway confirmed that it honored the wait preference
 	at       time.Time // time of the response, up to a second early; zero if unknown
 }
 
@@ -42,7 +42,7 @@ func (e *HeldError) Error() string {
 	return e.Describe(func(t time.Time) string { return t.Local().Format(time.DateTime) })
 }
 
-// Describe is Error with another format for times.
+// Describe is like Error, but formats times with the given function.
 func (e *HeldError) Describe(format func(time.Time) string) string {
 	text := "held by " + cmp.Or(e.Holder, "another worker")
 	switch {
@@ -58,7 +58,7 @@ func (e *HeldError) Describe(format func(time.Time) string) string {
 	return text
 }
 
-// isReserved reports whether no worker holds the lock yet, but the gateway keeps it for one.
+// isReserved reports whether the lock has no holder yet but is reserved for the next waiter.
 func (e *HeldError) isReserved() bool { return e.Holder == "next in line" }
 
 func ordinal(n int) string {
@@ -76,16 +76,16 @@ func (e *HeldError) Unwrap() error { return e.response }
 // Error is an error response.
 type Error struct {
 	Status    int    // HTTP status
-	Code      string // error code for programs, such as lock_rate_limited; empty if a proxy responded
-	Message   string // explanation for people
-	RequestID string // id under which the gateway's audit log has the request
+	Code      string // machine-readable code, such as lock_rate_limited; empty if a proxy responded
+	Message   string // human-readable explanation
+	RequestID string // ID of the request in the gateway's audit log
 
 	retryAfter time.Duration // the Retry-After header, capped at a minute; 0 if there is none
-	notApplied bool          // true if the gateway says that the request has changed nothing
-	oldKey     bool          // true if the key was refused, but the key file has a new key by now
-	job        *jobState     // job state that comes with lease_limit_reached, if the acquire has asked for it
-	noTunnel   bool          // true if a proxy has refused to connect, so the request wasn't sent
-	viaProxy   string        // words that name the proxy, if the response may be its own
+	notApplied bool          // true if the gateway reported that the request had no effect
+	oldKey     bool          // true if the refused key has since been replaced in the key file
+	job        *jobState     // job state returned with lease_limit_reached, if the acquire requested it
+	noTunnel   bool          // true if a proxy refused to connect, so the request wasn't sent
+	viaProxy   string        // phrase naming the proxy, if the response may have come from one
 }
 
 // Error implements error.
@@ -157,7 +157,7 @@ func retryAfter(header http.Header) time.Duration {
 	return time.Duration(min(seconds, 60)) * time.Second
 }
 
-// wrapWithKey adds the key of the lock to an error.
+// wrapWithKey prefixes a non-nil error with the lock's key.
 func wrapWithKey(key string, err error) error {
 	if err == nil {
 		return nil

@@ -9,8 +9,7 @@ import (
 	"strings"
 )
 
-// setupError is a mistake in the URL, the key or the TLS settings. No gateway got the request, and
-// waiting doesn't help.
+// setupError indicates a misconfigured URL, key or TLS setting. The request didn't reach a gateway, and retrying won't help.
 type setupError struct{ error }
 
 func (e setupError) Unwrap() error { return e.error }
@@ -43,7 +42,7 @@ func isMismatch(err error) bool {
 	return untrusted || notTLS || notHTTP || errors.Is(err, http.ErrSchemeMismatch)
 }
 
-// isLost reports whether the gateway says that the lease has ended.
+// isLost reports whether err is the gateway's response that the lease has ended.
 func isLost(err error) bool { return hasCode(err, codeLost) }
 
 func hasCode(err error, code string) bool {
@@ -51,7 +50,7 @@ func hasCode(err error, code string) bool {
 	return ok && e.Code == code
 }
 
-// isPermanent reports whether the error looks like a mistake, not like an outage. See also [contact].
+// isPermanent reports whether err looks like a caller or configuration error rather than an outage. See also [retrier].
 func isPermanent(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	if !ok {
@@ -70,7 +69,7 @@ func isPermanent(err error) bool {
 	return e.Status < 500
 }
 
-// isKeyRefused reports whether the key is invalid, or lacks a permission.
+// isKeyRefused reports whether err means that the key is invalid or lacks a permission.
 func isKeyRefused(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && (e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden)
@@ -81,7 +80,7 @@ func isUnknownHost(err error) bool {
 	return ok && e.IsNotFound
 }
 
-// hadNoEffect reports whether it's certain that a failed request has changed nothing.
+// hadNoEffect reports whether a failed request is known to have changed nothing.
 func hadNoEffect(err error) bool {
 	if err == nil {
 		return false

@@ -11,7 +11,7 @@ import (
 
 const proxyWantsPassword = "The proxy needs a valid user and password: put them in its URL."
 
-// viaProxy returns " through the proxy HOST" for a message, or "" if the client connects directly.
+// viaProxy returns " through the proxy HOST" for use in error messages, or "" if the client connects directly.
 func (c *Client) viaProxy() string {
 	roundTripper := c.HTTPClient.Transport
 	if roundTripper == nil {
@@ -28,14 +28,14 @@ func (c *Client) viaProxy() string {
 		return ""
 	}
 
-	// A password with one of / ? # ends the host early, so the host may be a part of the password.
+	// If the password contains an unescaped /, ? or #, part of it may have been parsed as the host, so don't print the host.
 	if strings.Contains(proxy.Path+proxy.RawQuery+proxy.Fragment, "@") {
 		return " through a proxy with an invalid URL (percent-encode its password)"
 	}
 	return " through the proxy " + proxy.Host
 }
 
-// annotateProxy names the proxy in an error response, unless that comes from the gateway.
+// annotateProxy adds the proxy's name to an error response that didn't come from the gateway.
 func (c *Client) annotateProxy(err error) error {
 	if e, ok := errors.AsType[*Error](err); ok && !isFromGateway(err) {
 		e.viaProxy = c.viaProxy()
@@ -43,7 +43,7 @@ func (c *Client) annotateProxy(err error) error {
 	return err
 }
 
-// checkTunnel turns a proxy's refusal to connect into an [*Error]. net/http would drop its status.
+// checkTunnel turns a proxy's refusal to connect into an [*Error]. Otherwise net/http would discard the status code.
 func checkTunnel(_ context.Context, _ *url.URL, _ *http.Request, response *http.Response) error {
 	if response.StatusCode == http.StatusOK {
 		return nil
@@ -59,7 +59,7 @@ func tunnelError(status int) *Error {
 	return e
 }
 
-// asTunnelError finds a proxy's refusal in the error of a transport.
+// asTunnelError extracts a proxy's refusal to connect from a transport error.
 func asTunnelError(err error) (*Error, bool) {
 	if err.Error() == http.StatusText(http.StatusProxyAuthRequired) { // a transport without checkTunnel returns only this text
 		return tunnelError(http.StatusProxyAuthRequired), true
@@ -67,13 +67,13 @@ func asTunnelError(err error) (*Error, bool) {
 	return errors.AsType[*Error](err)
 }
 
-// isSOCKSRefusal reports whether a SOCKS proxy wants another password. net/http has no type for that.
+// isSOCKSRefusal reports whether err is a SOCKS authentication failure, for which net/http has no error type.
 func isSOCKSRefusal(err error) bool {
 	e, ok := errors.AsType[*net.OpError](err)
 	return ok && e.Op == "socks connect" && strings.Contains(e.Err.Error(), "authentication")
 }
 
-// stoppedAtProxy reports whether it's certain that a proxy hasn't passed the request on.
+// stoppedAtProxy reports whether err proves that a proxy didn't forward the request.
 func stoppedAtProxy(err error) bool {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.noTunnel || e.Status == http.StatusProxyAuthRequired

@@ -15,14 +15,14 @@ const (
 	headerRecorded = "X-Volcano-Job-Recorded"
 	headerReason   = "X-Volcano-Job-Reason"
 
-	// headerJobToken replaces headerToken when a release reports a success. During an upgrade, that release can
-	// reach an older gateway, which has to refuse it: it would free the lock without writing the mark.
+	// headerJobToken replaces headerToken in a release that reports a successful run. This makes an older gateway
+	// refuse the release during an upgrade, rather than free the lock without writing the mark.
 	headerJobToken = "X-Volcano-Job-Token" //nolint:gosec // the name of a header
 )
 
 var errLeaseEnded = errors.New("the lease had ended")
 
-// jobState is what a gateway that keeps marks says about a job, in its response to an acquire.
+// jobState is the job information in an acquire response. Only gateways that manage marks send it.
 type jobState struct {
 	Now       time.Time `json:"now"` // time of the response, on the gateway's clock
 	Mark      Lock      `json:"mark"`
@@ -33,12 +33,12 @@ type jobState struct {
 type finishedRun struct {
 	Run
 	ended       instant
-	reason      string // why the run has failed; may be empty
-	needsReport bool   // true if the gateway keeps marks, and so expects a report of the run
+	reason      string // why the run failed; may be empty
+	needsReport bool   // true if the gateway manages marks and so expects the run to be reported
 }
 
-// failureReason says why work has failed, given its context and its error. It's never the text of the error, which may
-// contain secrets.
+// failureReason describes why the work failed, based on its context and error. It never returns the error text, which
+// may contain secrets.
 func failureReason(ctx context.Context, err error) string {
 	stopped := ctx.Err()
 	why := errors.Join(err, context.Cause(ctx))
@@ -57,10 +57,10 @@ func failureReason(ctx context.Context, err error) string {
 	return ""
 }
 
-// hasFailed reports whether the work of a job has returned without a success.
+// hasFailed reports whether a job's work has finished unsuccessfully.
 func (l *Lease) hasFailed() bool { return l.finished != nil && !l.succeeded.Load() }
 
-// jobHeader returns a value for headerJob: the text, and the overdue parameter if there is one.
+// jobHeader returns a value for headerJob: text followed by the overdue parameter, if any.
 func (l *Lease) jobHeader(text string) string {
 	if l.overdue > 0 {
 		return fmt.Sprintf("%s; overdue=%d", text, wholeSeconds(l.overdue)/time.Second)
@@ -81,8 +81,8 @@ func (l *Lease) addReport(r request, result string) {
 	}
 }
 
-// recordSuccess replaces the last mark, and returns the end of the run on the gateway's clock. If the gateway
-// keeps marks, that also releases the lock.
+// recordSuccess replaces the last mark and returns the run's end time on the gateway's clock. If the gateway manages
+// marks, this also releases the lock.
 func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, error) {
 	if a.job == nil {
 		return a.writeMark(ctx, last)
@@ -96,11 +96,11 @@ func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, 
 	endedAt, err := a.reportSuccess(lingering, until)
 	lostEarly := isLost(err) && inTime && !a.maybeReleased
 
-	// Only the holder can report a success, so a lease that has run out has to be acquired again.
+	// Only the holder can report success, so reacquire the lock if the lease has expired.
 	if errors.Is(err, errLeaseEnded) && a.acquireAgain(lingering, until) {
 		endedAt, err = a.reportSuccess(lingering, until)
 	}
-	if hasCode(err, codeInvalid) { // an older gateway has refused the report
+	if hasCode(err, codeInvalid) { // an older gateway refused the report
 		return a.writeMark(ctx, last)
 	}
 
@@ -113,7 +113,7 @@ func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, 
 	return endedAt, err
 }
 
-// reportSuccess releases the lock, and has the gateway write the mark.
+// reportSuccess releases the lock and asks the gateway to write the mark.
 func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (endedAt time.Time, err error) {
 	r := a.request(http.MethodDelete, newUUID())
 	r.timeout = max(shortTimeout, r.timeout)
@@ -129,7 +129,7 @@ func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (ended
 	})
 
 	switch {
-	case !endedAt.IsZero(): // the gateway confirms a retry even if the lock already has its next holder
+	case !endedAt.IsZero(): // the gateway confirms a retried report even if the lock already has a new holder
 		return endedAt, nil
 	case err == nil:
 		return endedAt, errLeaseEnded
@@ -137,7 +137,7 @@ func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (ended
 	return endedAt, err
 }
 
-// acquireAgain takes the lock again after the lease has ended, and reports whether that has worked.
+// acquireAgain reacquires the lock after the lease has ended and reports whether it succeeded.
 func (a *acquisition) acquireAgain(ctx context.Context, until time.Time) bool {
 	r := a.request(http.MethodPost, newUUID())
 	err := a.retrier.retry(ctx, until, func() error {
@@ -147,8 +147,8 @@ func (a *acquisition) acquireAgain(ctx context.Context, until time.Time) bool {
 	return err == nil
 }
 
-// Forget makes the gateway stop watching a job that was retired, so that it's no longer overdue. The job's
-// mark stays. If the gateway doesn't watch such a job, the error is an [*Error] with the code not_found.
+// Forget tells the gateway to stop watching a retired job, so that it's no longer reported as overdue. The job's mark
+// is kept. If the gateway isn't watching the job, Forget returns an [*Error] with the code not_found.
 func (c *Client) Forget(ctx context.Context, key string) error {
 	return wrapWithKey(key, c.send(ctx, request{method: http.MethodDelete, path: lockPath(key) + "/job"}, nil))
 }

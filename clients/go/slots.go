@@ -20,14 +20,15 @@ const (
 
 var errNoSlot = setupError{errors.New("invalid response: its Location header doesn't name a slot, so check the proxies in between")}
 
-// Slots lets up to n workers hold the lock at once, from 1 to 100. Each gets one of the ordinary locks
-// KEY.slot-1 to KEY.slot-n; see [Lease.Slot]. Fencing tokens compare only within a slot. All workers have to use this
-// option: without it, KEY is another lock. It's not for jobs, since each holder would run the job.
+// Slots lets up to n workers hold the lock concurrently, where n is between 1 and 100. Each worker gets one of the
+// ordinary locks KEY.slot-1 through KEY.slot-n; see [Lease.Slot]. Fencing tokens are comparable only within a slot. All
+// workers must use this option, because KEY itself is a separate lock. Slots can't be used for jobs, since every holder
+// would run the job.
 func Slots(n int) Option {
 	return func(o *options) { o.slots = cmp.Or(n, -1) }
 }
 
-// Key returns the key of the lock. With [Slots], that's the slot's, such as build.slot-2.
+// Key returns the lock's key. With [Slots], it returns the slot's key, such as build.slot-2.
 func (l *Lease) Key() string { return slotKey(l.key, l.Slot) }
 
 func slotKey(key string, slot int) string {
@@ -37,7 +38,7 @@ func slotKey(key string, slot int) string {
 	return key + ".slot-" + strconv.Itoa(slot)
 }
 
-// candidates returns the keys of the locks that an acquire can get.
+// candidates returns the keys that an acquire may lock: one per slot, or just the key itself if there are no slots.
 func (l *Lease) candidates() (keys []string) {
 	for slot := min(1, l.slots); slot <= l.slots; slot++ {
 		keys = append(keys, slotKey(l.key, slot))
@@ -45,7 +46,7 @@ func (l *Lease) candidates() (keys []string) {
 	return keys
 }
 
-// takeSlot sends an acquire with slots, and notes which one it got.
+// takeSlot sends an acquire request for any slot and records which one was granted.
 func (l *Lease) takeSlot(ctx context.Context, r request) (grant, error) {
 	var location string
 	r.onHeader = func(h http.Header) { location = h.Get("Location") }
@@ -56,7 +57,7 @@ func (l *Lease) takeSlot(ctx context.Context, r request) (grant, error) {
 	}
 
 	for i, key := range l.candidates() {
-		if strings.HasSuffix(location, "/"+key+"/lease") { // a proxy may have put something in front
+		if strings.HasSuffix(location, "/"+key+"/lease") { // a proxy may have added a prefix
 			l.Slot = i + 1
 			return granted, nil
 		}
@@ -64,7 +65,7 @@ func (l *Lease) takeSlot(ctx context.Context, r request) (grant, error) {
 	return grant{}, errNoSlot
 }
 
-// endWaitForSlots sends a release for the first slot. At the gateway, that ends this client's wait for any slot.
+// endWaitForSlots sends a release for the first slot, which makes the gateway cancel this client's wait for all slots.
 func (l *Lease) endWaitForSlots(ctx context.Context) {
 	release := l.request(http.MethodDelete, newUUID())
 	release.path = lockPath(slotKey(l.key, 1)) + "/lease"
@@ -72,9 +73,8 @@ func (l *Lease) endWaitForSlots(ctx context.Context) {
 	_ = l.client.send(ctx, release, nil)
 }
 
-// abandonSlot frees the slot that a request without a response may have taken. The only way to learn which slot
-// that is, is to acquire again with the same token. That acquire has the shortest TTL, in case its response is
-// lost too.
+// abandonSlot releases any slot taken by a request whose response was lost. The only way to identify the slot is to
+// acquire again with the same token. That request uses the minimum TTL in case its response is lost too.
 func (l *Lease) abandonSlot(ctx context.Context) {
 	find := l.request(http.MethodPost, newUUID())
 	find.body = fmt.Appendf(nil, `{"ttl_seconds":5,"slots":%d}`, l.slots)

@@ -19,20 +19,20 @@ import (
 // project is the project that all users belong to.
 const project = "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11"
 
-// accounts has one user, ada, and keeps her sessions in memory. With several gateways, give the sessions a shared Storage
-// that has a short timeout.
+// accounts manages a single user, ada, and keeps her sessions in memory. If you run several gateways, keep the sessions
+// in a shared Storage with a short timeout.
 type accounts struct {
 	password string
-	port     string // port of the routes for logging in and out
+	port     string // port for the login and logout routes
 
-	// open sets these fields.
+	// These fields are set by open.
 	settings configs.Settings
-	secret   atomic.Pointer[[]byte] // the secret that signs
+	secret   atomic.Pointer[[]byte] // current signing secret
 	sessions *session.Store
 	listener net.Listener
 }
 
-// open prepares the sessions, and serves the routes for logging in and out until stop is called.
+// open sets up the session store and serves the login and logout routes until stop is called.
 func (a *accounts) open(settings configs.Settings) (stop func() error, err error) {
 	if a.password == "" {
 		return nil, errors.New("ADA_PASSWORD: missing; choose a password for the user ada")
@@ -40,7 +40,7 @@ func (a *accounts) open(settings configs.Settings) (stop func() error, err error
 	a.settings = settings
 	a.sessions = session.New(session.Config{CookieHTTPOnly: true, CookieSameSite: "Lax"}) // also set CookieSecure if clients use HTTPS
 
-	// A secret in a file can be rotated, and the gateway then refuses what the old one signs.
+	// Follow changes to the secret file. After a rotation, the gateway refuses tokens signed with the old secret.
 	if err := a.useKeys(settings.SecretBytes(), nil); err != nil {
 		return nil, err
 	}
@@ -49,14 +49,15 @@ func (a *accounts) open(settings configs.Settings) (stop func() error, err error
 		return nil, err
 	}
 
-	// The policy names this address as the upstream of /account. It's on loopback, because the app trusts the gateway's headers.
+	// The policy uses this address as the upstream for /account. Listen on loopback only, because the app trusts the
+	// gateway's headers.
 	if a.listener, err = net.Listen("tcp", "127.0.0.1:"+a.port); err != nil {
 		return nil, errors.Join(fmt.Errorf("ACCOUNT_PORT: %w", err), keys.Close())
 	}
 	served := make(chan error, 1)
 	go func() { served <- a.app().Listener(a.listener) }()
 
-	// stop runs after the gateway's last request, so the app has none to finish.
+	// stop runs after the gateway's last request, so there are no requests to drain.
 	return func() error { return errors.Join(a.listener.Close(), <-served, keys.Close()) }, nil
 }
 
@@ -71,7 +72,7 @@ func (a *accounts) useKeys(secrets [][]byte, _ []byte) error {
 // find turns a session cookie into a user's token. The token never leaves this process.
 func (a *accounts) find(c *fiber.Ctx) (string, error) {
 	if c.Get("Authorization") != "" {
-		return "", nil // the client has chosen a credential, and the gateway checks that
+		return "", nil // the client sent its own credential, which the gateway will check
 	}
 
 	s, err := a.sessions.Get(c)
@@ -86,7 +87,8 @@ func (a *accounts) find(c *fiber.Ctx) (string, error) {
 		c.Locals(loginTime{}, time.Unix(since, 0))
 	}
 
-	// The token stays the same for a minute, so the gateway verifies it only once. A WebSocket ends when it expires.
+	// The token stays the same for a minute, so the gateway verifies it only once. WebSockets are closed when their
+	// token expires.
 	issued := time.Now().Truncate(time.Minute)
 	return auth.Mint(*a.secret.Load(), auth.Grant{
 		Kind: auth.AuthUser, Project: uuid.MustParse(project), UserID: user, IssuedAt: issued, ExpiresAt: issued.Add(15 * time.Minute),
@@ -95,7 +97,7 @@ func (a *accounts) find(c *fiber.Ctx) (string, error) {
 	})
 }
 
-// app has the routes that need a body or send one, which a filter can't. To the gateway, it's an upstream like any other.
+// app returns the routes that read or write a body, which filters can't do. The gateway treats the app like any other upstream.
 func (a *accounts) app() *fiber.App {
 	app := fiber.New(fiber.Config{DisableStartupMessage: true})
 	app.Post("/account/login", a.logIn)
@@ -115,7 +117,7 @@ func (a *accounts) logIn(c *fiber.Ctx) error {
 	if err != nil {
 		return err
 	}
-	if err := s.Regenerate(); err != nil { // someone else may know the id that the client has sent
+	if err := s.Regenerate(); err != nil { // someone else may know the session ID that the client sent
 		return err
 	}
 	s.Set("user", "ada")

@@ -1,5 +1,5 @@
-// Command filters is the gateway program with code of its own. It admits users by a session cookie, wants a recent login
-// for /admin, and has its own routes for logging in and out. It has all commands of the gateway.
+// Command filters is the gateway extended with custom code. It authenticates users by session cookie, requires a recent
+// login for /admin, and serves its own login and logout routes. It supports all of the gateway's subcommands.
 package main
 
 import (
@@ -16,7 +16,7 @@ func main() {
 	command.Main(program(users))
 }
 
-// program runs for every command, so it opens nothing. That is left to Start.
+// program is called for every subcommand, so it leaves opening resources to Start.
 func program(users *accounts) command.Program {
 	return command.Program{
 		FindCredential: users.find,

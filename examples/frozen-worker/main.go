@@ -1,4 +1,5 @@
-// Command frozen-worker is the API of demo.sh. It knows nothing about locks: it accepts every write, and returns the last.
+// Command frozen-worker is the API used by demo.sh. It knows nothing about locks: it accepts every write and serves the
+// latest one.
 package main
 
 import (

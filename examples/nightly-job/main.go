@@ -1,5 +1,5 @@
-// Command nightly-job is the job of the crontab in this folder, as a Go program. Start it every night
-// on several machines, and it runs on one of them.
+// Command nightly-job is a Go version of the job in this directory's crontab. Start it every night on several machines,
+// and only one of them will do the work.
 package main
 
 import (

@@ -17,16 +17,17 @@ import (
 	"github.com/project-locks/gateway/clients/go/dialer"
 )
 
-// Go's default client would send the key to HTTP_PROXY if LOCKS_URL is like http://0.0.0.0:8080.
+// client uses dialer.Proxy because Go's default client would send the key to HTTP_PROXY if LOCKS_URL were a wildcard
+// address such as http://0.0.0.0:8080.
 var client = &http.Client{Transport: &http.Transport{Proxy: dialer.Proxy, IdleConnTimeout: 90 * time.Second}}
 
-// registry makes the calls of docs/reference/registry-api.md.
+// registry is a client for the API described in docs/reference/registry-api.md.
 type registry struct {
 	url string // address of the gateway
 	key string // a manager's key
 }
 
-// The refusals that the shop handles.
+// Registry errors that the shop handles.
 var (
 	errInvalid  = errors.New("invalid request")
 	errNotFound = errors.New("not found")
@@ -77,7 +78,7 @@ func (r registry) setPlan(ctx context.Context, id uuid.UUID, plan string) error 
 	return r.call(ctx, http.MethodPatch, id, "", map[string]string{"plan": plan}, nil)
 }
 
-// issue returns a new key. The registry can't return it again.
+// issue creates and returns a new key. The key can't be retrieved again later.
 func (r registry) issue(ctx context.Context, id uuid.UUID, permissions ...string) (string, error) {
 	var issued struct {
 		Key string `json:"key"`
@@ -86,7 +87,7 @@ func (r registry) issue(ctx context.Context, id uuid.UUID, permissions ...string
 	return issued.Key, err
 }
 
-// keys returns the keys that aren't revoked. The shop leaves a project with so few keys that one page has them all.
+// keys returns the keys that haven't been revoked. The shop creates few keys per project, so they all fit on one page.
 func (r registry) keys(ctx context.Context, id uuid.UUID) ([]key, error) {
 	var page struct {
 		Keys []key `json:"keys"`
@@ -99,12 +100,12 @@ func (r registry) revoke(ctx context.Context, id uuid.UUID, keyID string) error 
 	return r.call(ctx, http.MethodDelete, id, "/keys/"+url.PathEscape(keyID), nil, nil)
 }
 
-// call is callAt for a path below that of the project.
+// call is like callAt, but path is relative to the project's URL.
 func (r registry) call(ctx context.Context, method string, id uuid.UUID, path string, body, result any) error {
 	return r.callAt(ctx, method, id, "/registry/projects/"+id.String()+path, body, result)
 }
 
-// callAt sends a request about a project, and decodes the response into result. body and result may be nil.
+// callAt sends a request for a project and decodes the response into result. Both body and result may be nil.
 func (r registry) callAt(ctx context.Context, method string, id uuid.UUID, path string, body, result any) error {
 	status, response, err := r.send(ctx, method, path, body)
 	if err != nil {
@@ -138,7 +139,7 @@ func (r registry) send(ctx context.Context, method, path string, body any) (stat
 
 	var text []byte
 	if body != nil {
-		text, _ = json.Marshal(body) // can't fail: the bodies have only strings
+		text, _ = json.Marshal(body) // can't fail: the bodies contain only strings
 	}
 	request, err := http.NewRequestWithContext(ctx, method, r.url+path, bytes.NewReader(text)) //nolint:gosec // the host comes from LOCKS_URL
 	if err != nil {

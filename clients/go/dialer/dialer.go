@@ -1,8 +1,8 @@
-// Package dialer connects to a host even if some of its IP addresses drop all packets, as when a load balancer has
-// lost a node. [net.Dialer] tries the addresses of one family in sequence, and can wait longer for the first than a lease
-// lasts. This package overlaps the attempts (Happy Eyeballs, RFC 8305).
+// Package dialer connects to a host even if some of its IP addresses drop all packets, for example when a load balancer
+// loses a node. [net.Dialer] tries the addresses in each family sequentially, so a lease can expire while it's still
+// waiting on the first. This package overlaps the attempts (Happy Eyeballs, RFC 8305).
 //
-// The client uses it by default. To use it in a transport of your own:
+// The client uses it by default. To use it in a custom transport:
 //
 //	&http.Transport{DialContext: dialer.DialContext, Proxy: dialer.Proxy}
 package dialer
@@ -14,11 +14,12 @@ import (
 	"time"
 )
 
-// attemptDelay is the time between the starts of two attempts. Six of them fit into a renewal of the shortest lease.
+// attemptDelay is how long to wait before starting the next attempt. It allows six attempts within the renewal timeout
+// of the shortest lease.
 const attemptDelay = 250 * time.Millisecond
 
-// DialContext is like [net.Dialer.DialContext]. For the network "tcp", it tries a further IP address every 250 ms, while
-// the earlier attempts go on, and returns the first connection.
+// DialContext is like [net.Dialer.DialContext]. For the "tcp" network, it tries another IP address every 250 ms without
+// canceling earlier attempts, and returns the first connection to succeed.
 func DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	var standard net.Dialer
 	host, port, err := net.SplitHostPort(address)
@@ -65,7 +66,8 @@ type result struct {
 	err  error
 }
 
-// race returns the first connection, or the first error if all attempts fail. A failure starts the next attempt at once.
+// race returns the first connection to succeed, or the first error if all attempts fail. When an attempt fails, the
+// next one starts immediately.
 func race(ctx context.Context, ips []net.IPAddr, dial func(context.Context, net.IPAddr) (net.Conn, error)) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -100,7 +102,7 @@ func race(ctx context.Context, ips []net.IPAddr, dial func(context.Context, net.
 	return nil, firstErr
 }
 
-// closeLosers closes the connections of attempts that succeed before they notice their cancellation.
+// closeLosers closes any connections that the remaining attempts open before cancellation takes effect.
 func closeLosers(results <-chan result, count int) {
 	for range count {
 		if r := <-results; r.err == nil {
