@@ -17,7 +17,7 @@ import (
 func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (secrets []Secret, joined map[string]bool) {
 	before := textsOf(last.Secrets)
 	texts := textsOf(inFile)
-	vanished := slices.DeleteFunc(slices.Clone(before), func(secret string) bool { return slices.Contains(texts, secret) })
+	missing := slices.DeleteFunc(slices.Clone(before), func(secret string) bool { return slices.Contains(texts, secret) })
 
 	joined = map[string]bool{}
 	for _, line := range secretLines(data) {
@@ -27,26 +27,26 @@ func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (se
 			continue
 		}
 
-		if kept := swallowedBy(line.literal, vanished); len(kept) > 0 {
+		if kept := leadingSecrets(line.literal, missing); len(kept) > 0 {
 			// The old secret goes in front, so that the one that signs stays the same.
 			texts = slices.Insert(texts, position, kept...)
 			joined[line.literal] = true
-			p.warn(line.place(), badsecret.Joined)
+			p.warn(line.location(), badsecret.Joined)
 		}
 	}
 	return distinctSecrets(texts), joined
 }
 
-// swallowedBy returns the vanished secrets that a line begins with, in both their forms, if another secret can follow them.
-func swallowedBy(line string, vanished []string) (forms []string) {
-	for _, secret := range vanished {
+// leadingSecrets returns the vanished secrets that a line begins with, in both their forms, if another secret can follow them.
+func leadingSecrets(line string, missing []string) (forms []string) {
+	for _, secret := range missing {
 		rest, begins := strings.CutPrefix(line, secret)
 		if !begins || len(rest) < auth.MinSecretBytes {
 			continue
 		}
 
 		forms = append(forms, secret)
-		if clean := input.Clean(secret); slices.Contains(vanished, clean) {
+		if clean := input.Clean(secret); slices.Contains(missing, clean) {
 			forms = append(forms, clean)
 		}
 	}

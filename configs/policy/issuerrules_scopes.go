@@ -19,9 +19,9 @@ func (p *parser) checkScopes(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 		}
 
 		both, isPossible := ruleForBoth(first, rule)
-		if isPossible && !slices.ContainsFunc(earlier[:i], func(other auth.IssuerRule) bool { return hides(other, both) }) {
+		if isPossible && !slices.ContainsFunc(earlier[:i], func(other auth.IssuerRule) bool { return shadows(other, both) }) {
 			p.warnf(rule.Line, "a token that also has the scopes of the rule on line %d gets only that rule's permissions, "+
-				"because the first matching rule decides; add this rule above that one: %s", first.Line, inBraces(both))
+				"because the first matching rule decides; add this rule above that one: %s", first.Line, formatRule(both))
 			return
 		}
 	}
@@ -83,8 +83,8 @@ func union(a, b []string) []string {
 	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(value string) bool { return slices.Contains(a, value) }))
 }
 
-// inBraces returns a rule as one line of a policy file.
-func inBraces(rule auth.IssuerRule) string {
+// formatRule returns a rule as one line of a policy file.
+func formatRule(rule auth.IssuerRule) string {
 	audience := "audience: " + quotedList(rule.Audiences)
 	if rule.AnyAudience {
 		audience = "any_audience: true"
