@@ -17,7 +17,7 @@ func (h Hosts) Contains(host string) bool {
 // String returns the hosts, separated by commas.
 func (h Hosts) String() string { return strings.Join(h, ",") }
 
-// UnmarshalText parses hosts without ports, separated by commas.
+// UnmarshalText parses a comma-separated list of hosts without ports.
 func (h *Hosts) UnmarshalText(text []byte) error {
 	var hosts Hosts
 	for item := range strings.SplitSeq(string(text), ",") {

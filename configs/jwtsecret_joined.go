@@ -9,11 +9,12 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// keepJoined returns the secrets to accept after a change of the secret file, and the lines that have two of them.
+// keepJoined returns the secrets to accept after the secret file changes, along with the set of lines on which two
+// secrets have run together.
 //
-// Appending to a file without a final line break joins two secrets, which would invalidate every key of the first. So a
-// secret that has vanished stays valid while the line that has swallowed it is there. Rejecting the whole file instead
-// would also keep a leaked secret that the same change removes.
+// Appending to a file with no trailing newline joins two secrets, which would invalidate every key signed with the
+// first. To prevent that, the first secret stays valid for as long as the joined line is in the file. Rejecting the
+// whole file would be worse: a leaked secret that was removed in the same edit would stay valid too.
 func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (secrets []Secret, joined map[string]bool) {
 	before := textsOf(last.Secrets)
 	texts := textsOf(inFile)
@@ -21,14 +22,14 @@ func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (se
 
 	joined = map[string]bool{}
 	for _, line := range secretLines(data) {
-		position := slices.Index(texts, line.literal) // a comment has none
+		position := slices.Index(texts, line.literal) // -1 for a comment
 		wasIntact := slices.Contains(before, line.literal) && !last.joined[line.literal]
 		if position < 0 || wasIntact {
 			continue
 		}
 
 		if kept := leadingSecrets(line.literal, missing); len(kept) > 0 {
-			// The old secret goes in front, so that the one that signs stays the same.
+			// Insert the old secret before the joined one so that the signing secret doesn't change.
 			texts = slices.Insert(texts, position, kept...)
 			joined[line.literal] = true
 			p.warn(line.location(), badsecret.Joined)
@@ -37,7 +38,8 @@ func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (se
 	return distinctSecrets(texts), joined
 }
 
-// leadingSecrets returns the vanished secrets that a line begins with, in both their forms, if another secret can follow them.
+// leadingSecrets returns the literal and cleaned forms of each missing secret that is a prefix of line, provided that
+// the rest of the line is long enough to be another secret.
 func leadingSecrets(line string, missing []string) (forms []string) {
 	for _, secret := range missing {
 		rest, begins := strings.CutPrefix(line, secret)

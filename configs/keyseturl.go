@@ -2,8 +2,7 @@ package configs
 
 import "github.com/project-locks/gateway/auth"
 
-// KeySetURL is the URL of a JSON Web Key Set. When printed, it leaves out path and query, which may
-// contain a token.
+// KeySetURL is the URL of a JSON Web Key Set. Its printed form omits the path and query, which may contain a token.
 type KeySetURL struct{ Secret }
 
 // UnmarshalText parses the URL. Its errors never quote it.

@@ -25,7 +25,7 @@ func (n Networks) String() string {
 	return strings.Join(texts, ",")
 }
 
-// UnmarshalText parses networks in CIDR notation and single addresses, separated by commas.
+// UnmarshalText parses a comma-separated list of CIDR networks and single addresses.
 func (n *Networks) UnmarshalText(text []byte) error {
 	var networks Networks
 	for item := range strings.SplitSeq(string(text), ",") {
@@ -41,7 +41,7 @@ func (n *Networks) UnmarshalText(text []byte) error {
 
 // parseNetwork parses a network or a single address. It rejects host bits, as in 10.0.0.1/8.
 func parseNetwork(text string) (netip.Prefix, error) {
-	if text == "unix" { // the peers of a Unix socket have no address, so they count as 0.0.0.0, as in Fiber
+	if text == "unix" { // Unix socket peers have no address, so treat them as 0.0.0.0, as Fiber does
 		text = "0.0.0.0"
 	}
 	if address, err := netip.ParseAddr(text); err == nil && address.Zone() == "" {

@@ -2,10 +2,10 @@ package configs
 
 // Secret redacts itself when it's printed, logged or encoded.
 type Secret struct {
-	// text is a pointer, so that it stays hidden even where fmt doesn't call String: in an unexported field of
-	// another struct. There, fmt prints only the address.
+	// text is a pointer so that it stays hidden even when a Secret is an unexported field of another struct. In that
+	// case fmt doesn't call String, but it prints only the pointer's address.
 	text  *string
-	shown string // what is printed instead of the text
+	shown string // printed in place of text
 }
 
 func newSecret(text string) Secret { return Secret{text: &text, shown: "[redacted]"} }
@@ -18,7 +18,7 @@ func (s Secret) Bytes() []byte {
 	return []byte(*s.text)
 }
 
-// IsSet reports whether the secret is set; it may be empty.
+// IsSet reports whether the secret is set, even if only to an empty value.
 func (s Secret) IsSet() bool { return s.text != nil }
 
 // UnmarshalText sets the secret.
@@ -27,11 +27,11 @@ func (s *Secret) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// MarshalText redacts the secret for JSON and for both handlers of slog.
+// MarshalText redacts the secret for JSON encoding and for slog's text and JSON handlers.
 func (s Secret) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
 // GoString redacts the secret for %#v.
 func (s Secret) GoString() string { return "configs.Secret(" + s.String() + ")" }
 
-// String returns "[redacted]", or what may be shown of a URL. It's empty if nothing is configured.
+// String returns "[redacted]" or, for a URL, the parts that are safe to display. It returns "" if nothing is configured.
 func (s Secret) String() string { return s.shown }

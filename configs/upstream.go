@@ -12,20 +12,20 @@ import (
 // UpstreamURL is the base URL for forwarded requests.
 type UpstreamURL struct {
 	Scheme string // http or https
-	Host   string // HOST or HOST:PORT; those of several instances are separated by commas
-	Path   string // prefix for the path of every request, without a trailing slash; may be empty
+	Host   string // HOST or HOST:PORT; comma-separated if there are several instances
+	Path   string // prepended to every request path; has no trailing slash and may be empty
 }
 
 // IsSet reports whether an upstream is configured.
 func (u UpstreamURL) IsSet() bool { return u.Host != "" }
 
-// Address returns the host and port to connect to: the first, if there are several.
+// Address returns the host and port to connect to. If there are several instances, it uses the first.
 func (u UpstreamURL) Address() string {
 	host := url.URL{Host: upstream.URL(u).Hosts()[0]}
 	return net.JoinHostPort(host.Hostname(), cmp.Or(host.Port(), u.Scheme)) // without a port, "http" or "https" works as a service name
 }
 
-// String returns the URL, or "" without an upstream.
+// String returns the URL, or "" if no upstream is configured.
 func (u UpstreamURL) String() string {
 	if !u.IsSet() {
 		return ""
@@ -33,8 +33,8 @@ func (u UpstreamURL) String() string {
 	return upstream.URL(u).String()
 }
 
-// UnmarshalText parses the URL, or those of several instances with commas between them. Its errors never quote
-// one, as it may contain a password.
+// UnmarshalText parses a URL or a comma-separated list of instance URLs. Its errors never quote a URL, which may
+// contain a password.
 func (u *UpstreamURL) UnmarshalText(text []byte) error {
 	parsed, err := upstream.Parse(splitURLs(string(text))...)
 	if err == nil {
@@ -43,7 +43,7 @@ func (u *UpstreamURL) UnmarshalText(text []byte) error {
 	return err
 }
 
-// splitURLs splits a list at its commas, except those that are part of a path.
+// splitURLs splits list on commas, except those that are part of a URL's path.
 func splitURLs(list string) (urls []string) {
 	for part := range strings.SplitSeq(list, ",") {
 		if len(urls) == 0 || strings.Contains(part, "://") {

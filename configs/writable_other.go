@@ -4,7 +4,7 @@ package configs
 
 import "os"
 
-// writable checks only that the path exists, because these systems have no simple test for permissions.
+// writable checks only that the path exists, because non-Unix systems have no simple permission check.
 func writable(path string) error {
 	_, err := os.Stat(path)
 	return err

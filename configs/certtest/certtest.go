@@ -13,13 +13,13 @@ import (
 	"time"
 )
 
-// Pair is a self-signed certificate and its key, both PEM.
+// Pair is a PEM-encoded self-signed certificate and its key.
 type Pair struct {
 	Cert, Key string
 	Serial    string // serial number, in hexadecimal
 }
 
-// New creates a pair for 127.0.0.1 that expires at the given time, after a lifetime of a year.
+// New creates a pair for 127.0.0.1 with a one-year lifetime that ends at the given time.
 func New(t testing.TB, until time.Time) Pair {
 	t.Helper()
 	return create(t, until.AddDate(-1, 0, 0), until)
@@ -48,12 +48,12 @@ func create(t testing.TB, from, until time.Time) Pair {
 	}
 }
 
-// Serial returns the serial number of a certificate in the format of [Pair].
+// Serial returns a certificate's serial number in the format that [Pair] uses.
 func Serial(certificate *x509.Certificate) string {
 	return fmt.Sprintf("%X", certificate.SerialNumber.Bytes())
 }
 
-// Valid creates a pair that is valid for a day. That is half of its lifetime, so it causes no warning about its expiry.
+// Valid creates a pair that expires in a day. Half of its lifetime remains, so it doesn't trigger an expiry warning.
 func Valid(t testing.TB) Pair {
 	t.Helper()
 	return create(t, time.Now().AddDate(0, 0, -1), time.Now().AddDate(0, 0, 1))

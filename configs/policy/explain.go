@@ -11,20 +11,20 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// Explanation says which value a limit has for a project, and why. It's for people to read.
+// Explanation is a human-readable description of a project's effective limit and where it comes from.
 type Explanation struct {
-	Field  string // name of the field in the file
+	Field  string // field name in the policy file
 	Value  string
 	Source string // where the value comes from: the project, its plan, default, or built in
 }
 
-// Explain returns all limits of a project, as [Policy.Project] finds them. The windows that are set come last.
+// Explain returns all of a project's limits, as resolved by [Policy.Project]. Any configured windows come last.
 func (p *Policy) Explain(id uuid.UUID) []Explanation {
 	project := p.orDefault().entry(id)
 	return p.explainLimits(project.Plan, project.Limits)
 }
 
-// ExplainPlan is like Explain, for a project that has this plan and no limits of its own. The name may be empty.
+// ExplainPlan is like Explain, for a project on the named plan with no limits of its own. The name may be empty.
 func (p *Policy) ExplainPlan(name string) []Explanation { return p.explainLimits(name, Limits{}) }
 
 func (p *Policy) explainLimits(planName string, own Limits) []Explanation {
@@ -33,14 +33,14 @@ func (p *Policy) explainLimits(planName string, own Limits) []Explanation {
 
 	standard := builtIn
 	standard.HolderReserve = defaultReserve(cmp.Or(own.LocksPerMinute, plan.LocksPerMinute, p.defaults.LocksPerMinute))
-	standard.BillingDay = 1 // what 0 stands for; Project keeps the 0, so that programs for 0.6.0 can still compare Limits
+	standard.BillingDay = 1 // 0 means the 1st; Project keeps the 0 so that code written for 0.6.0 can still compare Limits
 
 	all := override(standard.explain(limitdef.SourceBuiltIn), p.defaults.explain("default"))
 	all = override(all, plan.explain(limitdef.SourcePlan(planName)))
 	return override(all, own.explain(limitdef.SourceProject))
 }
 
-// override replaces the inherited limits with those that are set, and adds the windows that aren't inherited.
+// override replaces each inherited limit that own sets, and appends the windows that appear only in own.
 func override(inherited, own []Explanation) []Explanation {
 	for _, limit := range own {
 		switch i := slices.IndexFunc(inherited, func(other Explanation) bool { return other.Field == limit.Field }); {
@@ -53,7 +53,7 @@ func override(inherited, own []Explanation) []Explanation {
 	return inherited
 }
 
-// Plans returns the names of the plans, in order.
+// Plans returns the sorted plan names.
 func (p *Policy) Plans() []string { return slices.Sorted(maps.Keys(p.orDefault().plans)) }
 
 func (l Limits) explain(source string) []Explanation {

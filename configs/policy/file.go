@@ -7,13 +7,13 @@ import (
 	"github.com/project-locks/gateway/internal/reload"
 )
 
-// File holds the current policy and follows its file until Close. All methods are safe for
-// concurrent use.
+// File holds the current policy and reloads it whenever the file changes, until Close is called. All methods are safe
+// for concurrent use.
 //
-// A change takes effect within about two seconds. To change the file safely, write a new one and
-// rename it: if a writer stops for a second halfway through, the first half may be a valid policy.
+// A change takes effect within about two seconds. To update the file safely, write a new one and rename it into place.
+// Otherwise, if the writer stalls for a second, the half-written file may be loaded as a valid policy.
 type File struct {
-	*reload.Files // nil without a file
+	*reload.Files // nil if there is no file
 
 	path     string
 	current  atomic.Pointer[Policy]
@@ -22,21 +22,21 @@ type File struct {
 
 // Status describes a policy file and its current policy.
 type Status struct {
-	Path     string `json:"path"`     // empty without a file
-	Version  string `json:"version"`  // start of the file's SHA-256, in hex
-	Projects int    `json:"projects"` // number of projects that the policy names
+	Path     string `json:"path"`     // empty if there is no file
+	Version  string `json:"version"`  // prefix of the file's SHA-256, in hex
+	Projects int    `json:"projects"` // number of projects in the policy
 
 	reload.Status
 }
 
-// Open reads the file, with the errors of [Read], and follows it until Close. Without a path, the
-// default policy applies.
+// Open reads the policy file and watches it until Close is called. It returns the same errors as [Read]. If path is
+// empty, the default policy applies.
 func Open(path string) (*File, error) {
 	return OpenWith(path, slog.Default(), func(*Policy) error { return nil })
 }
 
-// OpenWith is [Open] with a logger. It calls prepare with each version of the file, just before that
-// becomes the current one. An error rejects the version.
+// OpenWith is like [Open] but takes a logger. It calls prepare with each version of the policy just before that version
+// takes effect. If prepare returns an error, the version is rejected.
 func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File, error) {
 	f := &File{path: path}
 	if path == "" {
@@ -73,11 +73,11 @@ func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File
 	return f, nil
 }
 
-// WarnWith makes the warnings about later versions take registered projects into account. It doesn't affect Current.
+// WarnWith sets the registry to consult when logging warnings on later reloads. It doesn't affect Current.
 func (f *File) WarnWith(registry Registry) { f.registry.Store(&registry) }
 
-// Current returns the current policy. Without a file, that is nil, which stands for the default policy. It costs
-// one atomic load. Call it once per request, so that all decisions about the request use the same policy.
+// Current returns the current policy, or nil (the default policy) if there is no file. It costs one atomic load. Call
+// it once per request so that all decisions about the request use the same policy.
 func (f *File) Current() *Policy { return f.current.Load() }
 
 // Status describes the file and the current policy.

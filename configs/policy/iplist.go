@@ -8,21 +8,21 @@ import (
 	"strings"
 )
 
-// IPList is the value of blocked_ips or allowed_ips. It never changes. A nil IPList has no entries, and means that there
-// is no such list.
+// IPList is the value of blocked_ips or allowed_ips. It's immutable. A nil IPList has no entries and means that no list
+// is configured.
 type IPList struct {
-	entries []netip.Prefix // the entries in the order of the file
-	merged  []netip.Prefix // the same addresses in the fewest networks, sorted
+	entries []netip.Prefix // in file order
+	merged  []netip.Prefix // entries merged into as few networks as possible, sorted
 }
 
 func newIPList(entries []netip.Prefix) *IPList {
 	var merged []netip.Prefix
 	for _, next := range slices.SortedFunc(slices.Values(entries), netip.Prefix.Compare) {
-		if len(merged) > 0 && merged[len(merged)-1].Overlaps(next) { // a network sorts before those within it
+		if len(merged) > 0 && merged[len(merged)-1].Overlaps(next) { // a network sorts before its subnets
 			continue
 		}
 
-		// Join the two halves of a network, so that Covers has to look at only one entry.
+		// Merge the two halves of a network so that Covers only has to check one entry.
 		for len(merged) > 0 && next.Bits() > 0 && parentOf(merged[len(merged)-1]) == parentOf(next) {
 			merged = merged[:len(merged)-1]
 			next = parentOf(next)
@@ -32,18 +32,18 @@ func newIPList(entries []netip.Prefix) *IPList {
 	return &IPList{entries: entries, merged: merged}
 }
 
-// parentOf returns the network of twice the size.
+// parentOf returns the enclosing network whose prefix is one bit shorter.
 func parentOf(network netip.Prefix) netip.Prefix {
 	return netip.PrefixFrom(network.Addr(), network.Bits()-1).Masked()
 }
 
-// Contains reports whether the list has an address. An IPv4-mapped address counts as IPv4.
+// Contains reports whether address is in the list. IPv4-mapped addresses are treated as IPv4.
 func (l *IPList) Contains(address netip.Addr) bool {
 	_, found := l.find(address.Unmap().WithZone(""))
 	return found
 }
 
-// Covers reports whether the list has every address of another one.
+// Covers reports whether l contains every address in other.
 func (l *IPList) Covers(other *IPList) bool {
 	return l == other || !slices.ContainsFunc(other.Entries(), func(entry netip.Prefix) bool {
 		network, found := l.find(entry.Addr())
@@ -51,7 +51,7 @@ func (l *IPList) Covers(other *IPList) bool {
 	})
 }
 
-// find returns the merged network that has an address.
+// find returns the merged network that contains address.
 func (l *IPList) find(address netip.Addr) (network netip.Prefix, found bool) {
 	if l == nil {
 		return network, false
@@ -65,7 +65,7 @@ func (l *IPList) find(address netip.Addr) (network netip.Prefix, found bool) {
 	return network, network.Contains(address)
 }
 
-// Entries returns the entries in the order of the file. Don't change them.
+// Entries returns the entries in file order. The caller must not modify them.
 func (l *IPList) Entries() []netip.Prefix {
 	if l == nil {
 		return nil
@@ -73,7 +73,7 @@ func (l *IPList) Entries() []netip.Prefix {
 	return l.entries
 }
 
-// String returns the first entries, and the number of the others.
+// String returns the first few entries, followed by a count of the rest.
 func (l *IPList) String() string {
 	const shown = 8
 	var texts []string

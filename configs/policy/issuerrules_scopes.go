@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// checkScopes warns if a token that has the scopes of a rule and of an earlier one would lack the rule's permissions.
-// People expect scopes to add up, but the first matching rule decides.
+// checkScopes warns if a token with the scopes of both rule and an earlier rule wouldn't get rule's permissions. People
+// expect scopes to be additive, but the first matching rule wins.
 func (p *parser) checkScopes(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 	for i, first := range earlier {
 		if !losesPermissions(first, rule) {
@@ -27,8 +27,8 @@ func (p *parser) checkScopes(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 	}
 }
 
-// losesPermissions reports whether two rules give the same role in the same project for different scopes, and the
-// first lacks a permission of the later one.
+// losesPermissions reports whether the two rules grant the same role in the same project for different scopes, and
+// later grants a permission that first doesn't.
 func losesPermissions(first, later auth.IssuerRule) bool {
 	isSameCaller := first.Project == later.Project && first.ProjectClaim == later.ProjectClaim && first.Role == later.Role
 	if !isSameCaller || first.Disabled || later.Disabled {
@@ -51,8 +51,8 @@ func permissionsOf(rule auth.IssuerRule) []string {
 	return rule.Permissions
 }
 
-// ruleForBoth returns a rule that has the permissions of two rules, and matches only tokens that both match. It reports
-// whether there can be such tokens.
+// ruleForBoth returns a rule that combines the permissions of two rules and matches only tokens that match both.
+// isPossible reports whether such a token can exist.
 func ruleForBoth(first, later auth.IssuerRule) (both auth.IssuerRule, isPossible bool) {
 	isPossible = true
 	narrow := func(a, b []string) []string { // an empty list accepts any value
@@ -83,7 +83,7 @@ func union(a, b []string) []string {
 	return slices.Concat(a, slices.DeleteFunc(slices.Clone(b), func(value string) bool { return slices.Contains(a, value) }))
 }
 
-// formatRule returns a rule as one line of a policy file.
+// formatRule formats a rule as a one-line YAML mapping for the policy file.
 func formatRule(rule auth.IssuerRule) string {
 	audience := "audience: " + quotedList(rule.Audiences)
 	if rule.AnyAudience {

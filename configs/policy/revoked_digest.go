@@ -8,8 +8,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// RevocationsDigest returns a short hash of the file's revoked keys and suspensions. Their order, the rest of the file
-// and the registry don't affect it. It visits every project, so don't call it for each request.
+// RevocationsDigest returns a short hash of the file's revoked keys and suspensions. The hash doesn't depend on their
+// order, the rest of the file or the registry. Computing it visits every project, so don't call it per request.
 func (p *Policy) RevocationsDigest() string {
 	projects := p.orDefault().projects
 
@@ -21,7 +21,7 @@ func (p *Policy) RevocationsDigest() string {
 	}
 	slices.SortFunc(affected, compareIDs)
 
-	// Gateways of different releases compare their digests, so this format must not change.
+	// Gateways running different releases compare their digests, so this format must not change.
 	hash := sha256.New()
 	for _, id := range affected {
 		project := projects[id]

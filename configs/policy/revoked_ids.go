@@ -7,8 +7,8 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
-// RevokedIDs returns the ids that the project has revoked, in order. They're safe to show: if the policy has a
-// whole key in place of an id, they have only its id. Issued keys that the registry has revoked are left out.
+// RevokedIDs returns the sorted IDs of the project's revoked keys. They're safe to display: if the policy lists a
+// complete key instead of an ID, only the key's ID is returned. Issued keys revoked in the registry are omitted.
 func (p Project) RevokedIDs() []string {
 	hidden := p.textAroundKeys()
 	ids := slices.DeleteFunc(slices.Clone(p.revokedKeys), func(id string) bool { return hidden[id] || mask.HasKey(id) })
@@ -21,10 +21,10 @@ func (p Project) RevokedIDs() []string {
 	return slices.Compact(ids)
 }
 
-// keyPrefix matches what usually stands before a pasted key.
+// keyPrefix matches the text that usually precedes a pasted key.
 var keyPrefix = regexp.MustCompile(`^(?i:bearer)?\s*([sa]k-)?$`)
 
-// HidesRevokedIDs reports whether RevokedIDs may leave out the id of a key, because an item has it beside a whole key.
+// HidesRevokedIDs reports whether RevokedIDs may be omitting an ID because it shares a list item with a complete key.
 func (p Project) HidesRevokedIDs() bool {
 	for text := range p.textAroundKeys() {
 		if !keyPrefix.MatchString(text) {
@@ -34,7 +34,8 @@ func (p Project) HidesRevokedIDs() bool {
 	return false
 }
 
-// textAroundKeys returns what else the items with a whole key have. That may be an id, but also the key's second line.
+// textAroundKeys returns the leftover text from items that contain a complete key. That text could be an ID, but it
+// could also be the second line of a wrapped key.
 func (p Project) textAroundKeys() map[string]bool {
 	around := map[string]bool{}
 	for _, item := range p.revokedKeys {

@@ -11,21 +11,21 @@ import (
 
 const anyOrigin = "*"
 
-// CORS says which web pages may read a route's responses.
+// CORS specifies which origins may read a route's responses.
 type CORS struct {
-	Credentials bool // true if they may also read the responses to requests with cookies
+	Credentials bool // true if they may also read responses to requests sent with cookies
 
-	written  []string // the origins as in the file
+	written  []string // origins as written in the file
 	patterns []origins.Pattern
 }
 
-// AllowsAll reports whether the origins are "*".
+// AllowsAll reports whether every origin is allowed ("*").
 func (c *CORS) AllowsAll() bool { return len(c.written) == 1 && c.written[0] == anyOrigin }
 
 // Allows reports whether a page with this Origin header may read responses.
 func (c *CORS) Allows(origin string) bool { return c.AllowsAll() || origins.Match(c.patterns, origin) }
 
-// String describes c for people.
+// String returns a human-readable description of c.
 func (c *CORS) String() string {
 	text := strings.Join(c.written, ", ")
 	if c.Credentials {
@@ -59,7 +59,7 @@ func (p *parser) cors(n *yaml.Node) *CORS {
 	return c
 }
 
-// origin adds a pattern to c, and returns it as it's written.
+// origin parses an origin pattern, adds it to c and returns it as written.
 func (p *parser) origin(n *yaml.Node, c *CORS) string {
 	if n.Value == anyOrigin {
 		return anyOrigin

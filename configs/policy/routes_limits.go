@@ -7,19 +7,19 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// scope is a route or a group that a plan or the default limits.
+// scope is a route or group that has limits in a plan or in the default section.
 type scope struct {
-	name   string                 // the route's prefix, or the group's name
-	byPlan map[string]scopeLimits // its limits on each plan that sets any; the empty name stands for default
+	name   string                 // route prefix or group name
+	byPlan map[string]scopeLimits // limits for each plan that sets any; "" is the default section
 }
 
-// scopeLimits are the limits of a scope on one plan.
+// scopeLimits holds a scope's limits for one plan.
 type scopeLimits struct {
-	own []Window // all that the plan sets itself, in order
+	own []Window // limits set by the plan itself, sorted
 
-	// What applies to a request, with the limits of the default.
+	// Effective limits, including those inherited from the default section.
 	perMinute int64    // a route's requests_per_minute
-	counted   []Window // the others, unless they are lifted
+	counted   []Window // all other limits, except unlimited ones
 }
 
 func (s *scope) on(plan string) scopeLimits {
@@ -29,12 +29,12 @@ func (s *scope) on(plan string) scopeLimits {
 	return s.byPlan[""]
 }
 
-// all returns the limits of a plan, with those of the default.
+// all returns the plan's limits merged with the defaults.
 func (s *scope) all(plan string) []Window {
 	return appendMerged(nil, s.byPlan[plan].own, s.byPlan[""].own)
 }
 
-// inherit works out what applies to the requests of each plan. It reports whether any plan has a window to count.
+// inherit computes the effective limits for each plan. It reports whether any plan has a window to enforce.
 func (s *scope) inherit() (hasWindows bool) {
 	for plan, limits := range s.byPlan {
 		for _, w := range s.all(plan) {
@@ -51,25 +51,25 @@ func (s *scope) inherit() (hasWindows bool) {
 	return hasWindows
 }
 
-// isRouteMinute reports whether w is a route's requests_per_minute. That is parsed and inherited like a window, but the
-// stores keep its count where older gateways expect it.
+// isRouteMinute reports whether w is a route's requests_per_minute. This limit is parsed and inherited like a window,
+// but its counter is stored where older gateways expect to find it.
 func (w Window) isRouteMinute() bool {
 	return w.AuditName() == limitdef.RoutePerMinute && !w.IsOfGroup()
 }
 
-// RequestsPerMinute returns how many requests a project on this plan may send to the route in a minute, or 0 if the
-// route has no such limit of its own for it. The name is empty for a project without a plan.
+// RequestsPerMinute returns the route's own per-minute request limit for projects on the given plan, or 0 if there is
+// none. Pass "" for a project without a plan.
 func (r *Route) RequestsPerMinute(plan string) int64 {
 	if !r.IsLimited() {
 		return 0
 	}
-	return r.scopes[0].on(plan).perMinute // 0 if that is a group
+	return r.scopes[0].on(plan).perMinute // 0 if the first scope is a group
 }
 
-// IsLimited reports whether a plan or the default limits the route, or one of its groups.
+// IsLimited reports whether any plan or the default section sets a limit on the route or one of its groups.
 func (r *Route) IsLimited() bool { return len(r.scopes) > 0 }
 
-// IsLimitedAs reports whether a plan or the default limits the route under this name: its prefix, or one of its groups.
+// IsLimitedAs is like IsLimited but considers only limits set under name, which is the route's prefix or one of its groups.
 func (r *Route) IsLimitedAs(name string) bool {
 	return slices.ContainsFunc(r.scopes, func(s *scope) bool { return s.name == name })
 }
@@ -77,13 +77,13 @@ func (r *Route) IsLimitedAs(name string) bool {
 // RouteExplanation is the [Explanation] of a limit on a route or a group.
 type RouteExplanation struct {
 	Explanation
-	Scope string // the route's prefix, or the group's name
+	Scope string // route prefix or group name
 }
 
 // Label returns the field with its scope, like "requests_per_hour at /search".
 func (e RouteExplanation) Label() string { return limitdef.Label(e.Field, e.Scope) }
 
-// ExplainRouteLimits returns the limits that routes and groups have for a project on this plan, in the order of the routes.
+// ExplainRouteLimits returns the route and group limits for a project on the given plan, in route order.
 func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
 	for _, scope := range p.orDefault().scopes {
 		for _, w := range scope.all(plan) {
@@ -97,7 +97,7 @@ func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
 	return limits
 }
 
-// ExplainRoutes is like ExplainRouteLimits, but returns only the requests_per_minute of routes. The Field of each is the
+// ExplainRoutes is like ExplainRouteLimits but returns only per-route requests_per_minute limits, with Field set to the
 // route's prefix.
 func (p *Policy) ExplainRoutes(plan string) (limits []Explanation) {
 	for _, limit := range p.ExplainRouteLimits(plan) {
