@@ -1,8 +1,8 @@
 // @ts-check
 
-// Writes the package again as CommonJS, in cjs/, for Jest and others that can't require an ES module.
-// npm runs this when it packs the package or installs it from git or a folder, where no compiler is
-// installed. It understands named imports and exports, and refuses all others.
+// Builds a CommonJS copy of the package in cjs/ for tools, such as Jest, that can't require an ES module. npm runs this
+// script when it packs the package or installs it from git or a directory, where no compiler is available. The script
+// converts named imports and exports and fails on any syntax it doesn't support.
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 
@@ -17,7 +17,7 @@ function toCommonJS(path) {
     .replace(/^export (?=async|function|class|const)/gm, '')
   const unknown = /^(import|export)\b.*/m.exec(code)
   if (unknown) throw new Error(`${path}: can't convert to CommonJS: ${unknown[0]}`)
-  return `'use strict'; ${code}\nmodule.exports = { ${names.join(', ')} }\n` // keeps the line numbers
+  return `'use strict'; ${code}\nmodule.exports = { ${names.join(', ')} }\n` // preserves line numbers
 }
 
 mkdirSync(at('cjs/src'), { recursive: true })

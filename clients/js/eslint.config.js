@@ -1,9 +1,10 @@
-// For all JavaScript in the repository. Paths start at its root, where npm run lint runs ESLint.
+// This config covers all JavaScript in the repository. Paths are relative to the repository root, where `npm run lint`
+// runs ESLint.
 
 import js from '@eslint/js'
 import globals from 'globals'
 
-// These files of release 48c5697 are neither linted nor type-checked. Don't add to the list.
+// These files date from release 48c5697 and are neither linted nor type-checked. Don't add to the list.
 const exempt = [
   'clients/js/index.js',
   'clients/js/src/acquire.js',
@@ -24,8 +25,8 @@ const exempt = [
   'internal/admin/console/assets/console.js'
 ]
 
-// With checkJs, tsc would also check the exempt files that others import. So each source file turns
-// it on for itself, and this rule makes sure that it does.
+// With checkJs, tsc would also check any exempt file that another file imports. Instead, each source file opts in to
+// type checking, and this rule enforces that.
 const tsCheck = {
   create: (context) => ({
     Program(node) {

@@ -1,6 +1,7 @@
 // @ts-check
 
-// Node tries a host's IP addresses one after another, and doesn't remember which ones were silent.
+// Node tries a host's IP addresses in order and doesn't remember which ones timed out. This module tracks those
+// "silent" addresses.
 
 import dns from 'node:dns'
 import net from 'node:net'
@@ -8,13 +9,13 @@ import net from 'node:net'
 import { afterIdle } from './clock.js'
 import { Timeout } from './failures.js'
 
-// maxSilent is how many silent addresses are remembered, for all gateways together.
+// maxSilent is the maximum number of timed-out addresses to remember across all gateways.
 const maxSilent = 64
 
-// afterFailure is how long the other addresses are tried once one has failed.
+// afterFailure is how long to keep trying the remaining addresses after one fails.
 const afterFailure = 2000
 
-// noRoute has the codes with which connecting fails at once on a machine that lacks IPv6, or IPv4.
+// noRoute lists the error codes for a connection that fails immediately because the machine lacks IPv6 or IPv4.
 const noRoute = ['ENETUNREACH', 'EADDRNOTAVAIL', 'EAFNOSUPPORT']
 
 /** @type {string[]} the host of each lookup in progress */
@@ -27,9 +28,9 @@ const lookups = []
 export const silent = []
 
 /**
- * Returns how long Node may try one IP address of a host before it abandons that for the next. Its default of 250 ms is
- * too short for a distant gateway, and a fixed longer time would let a dead address use up a short request.
- * @param {number} timeout of the request
+ * Returns how long Node should try one IP address before moving on to the next. Node's default of 250 ms is too short
+ * for a distant gateway, but a longer fixed value would let a dead address use up a short request timeout.
+ * @param {number} timeout the request timeout
  */
 export function attemptTimeout(timeout) {
   const share = Math.min(Math.floor(timeout / 3), 1000)
@@ -37,8 +38,8 @@ export function attemptTimeout(timeout) {
 }
 
 /**
- * Looks up a host, and puts its silent addresses last, so that only the first connection waits for a dead address.
- * The program in thread.js has to sort them the same way.
+ * Resolves a host and sorts timed-out addresses last, so that only the first connection waits on a dead address. Keep
+ * the sort order in sync with the worker script in thread.js.
  * @type {net.LookupFunction}
  */
 export function lookup(host, options, callback) {
@@ -56,10 +57,10 @@ export function isLookingUp(url) {
 }
 
 /**
- * Notes the addresses that don't accept a request's connection in time. If the request itself times out, it also notes the
- * address in use. Otherwise a frozen gateway, which still accepts connections, would always be tried first.
+ * Records the addresses that time out while a request is connecting. If the request itself times out, its address is
+ * recorded too. Otherwise a hung gateway that still accepts connections would always be tried first.
  * @param {import('node:http').ClientRequest} request
- * @param {AbortSignal} [signal] ends the request
+ * @param {AbortSignal} [signal] the request's abort signal
  */
 export function noteSilentAddresses(request, signal) {
   request.once('socket', (socket) => {
@@ -76,11 +77,12 @@ export function noteSilentAddresses(request, signal) {
 }
 
 /**
- * Ends a request that is still connecting some time after an address has failed, so that it can be repeated. Node sets no
- * time limit for the last address, so a silent one would use up the timeout while the gateway restarts at another.
+ * Limits how long a request keeps connecting after one address fails, so that the caller can retry. Node has no timeout
+ * for the last address, so an unresponsive one would use up the request timeout even if the gateway had since restarted
+ * on another address.
  *
- * An address without a route won't come back, so a repeat would only start a slow connection over. Such a request ends
- * only if the name gets another address.
+ * An unroutable address won't recover, so retrying would only restart a slow connection attempt. In that case, the
+ * request is aborted only if the hostname resolves to a new address.
  * @param {import('node:http').ClientRequest} request
  */
 export function limitConnecting(request) {

@@ -9,11 +9,11 @@ import { isThisMachine } from './proxy.js'
 
 /** @typedef {http.Agent & { options?: any, createConnection?: any }} Agent */
 
-// idleTimeout is how long an unused connection stays open. It's longer than the time between two renewals, because a new
-// connection needs a lookup, which can fail, or wait behind the program's work in Node's thread pool.
+// idleTimeout is how long an idle connection stays open. It exceeds the renewal interval because a new connection needs
+// a DNS lookup, which can fail or queue behind the application's work in Node's thread pool.
 const idleTimeout = 90_000
 
-// These have the agents that all clients share, for each global one.
+// Agents shared by all clients, keyed by the global agent they were copied from.
 const toThisMachine = new WeakMap()
 const toOthers = new WeakMap()
 
@@ -23,7 +23,7 @@ export function protocolOf(url) {
 }
 
 /**
- * Reports whether the program has installed an agent with its own way to connect, as through a proxy.
+ * Reports whether the application has installed a custom global agent, such as a proxy agent.
  * @param {string} url
  */
 export function hasCustomAgent(url) {
@@ -34,7 +34,7 @@ export function hasCustomAgent(url) {
 /**
  * Returns the agent for a request.
  * @param {string} url
- * @param {Agent} [preferred] from newAgent, to be used instead of the shared one
+ * @param {Agent} [preferred] an agent from newAgent to use instead of the shared one
  * @returns {Agent}
  */
 export function agentFor(url, preferred) {
@@ -44,13 +44,13 @@ export function agentFor(url, preferred) {
   const shared = isThisMachine(url) ? toThisMachine : toOthers
   if (!shared.has(globalAgent)) shared.set(globalAgent, newAgent(url))
   const agent = preferred ?? shared.get(globalAgent)
-  Object.assign(agent.options, globalAgent.options) // a program may set its certificates at any time
+  Object.assign(agent.options, globalAgent.options) // the application may set its certificates at any time
   return agent
 }
 
 /**
- * Returns an agent like the global one, but without its limit on connections: waiting requests would use them
- * all, and block the release that they wait for.
+ * Returns a copy of the global agent with no connection limit. With a limit, waiting requests could take every
+ * connection and block the release they're waiting for.
  * @param {string} url
  * @returns {Agent}
  */
@@ -60,7 +60,8 @@ export function newAgent(url) {
   if (isThisMachine(url)) delete options.proxyEnv
 
   const agent = new protocol.Agent({ ...options, keepAlive: true, maxSockets: Infinity, maxTotalSockets: Infinity })
-  return agent.on('free', (socket) => socket.setTimeout(idleTimeout)) // the option timeout would also apply while connecting
+  // The timeout option won't do, because it also applies while connecting.
+  return agent.on('free', (socket) => socket.setTimeout(idleTimeout))
 }
 
 /**

@@ -1,19 +1,19 @@
-// All times inside this package are in milliseconds.
+// Times in this package are in milliseconds unless noted otherwise.
 
 import { setMaxListeners } from 'node:events'
 
-// now returns a moment on two clocks. The monotonic clock stands still while a Linux machine is
-// asleep, and the wall clock can be set back.
+// now reads both the monotonic clock and the wall clock. Neither is enough alone, because the monotonic clock stops
+// while a Linux machine is suspended and the wall clock can be set back.
 export function now() {
   return { monotonic: performance.now(), wall: Date.now() }
 }
 
-// since returns how much time has passed, on the clock that has advanced further.
+// since returns the time elapsed since moment, according to whichever clock has advanced more.
 export function since(moment) {
   return Math.max(performance.now() - moment.monotonic, Date.now() - moment.wall)
 }
 
-// sleep ends early if the signal aborts. With ref: false, it doesn't keep the process alive.
+// sleep waits for the given time or until the signal aborts. With ref: false, it doesn't keep the process alive.
 /** @type {(time: number, options?: { signal?: AbortSignal, ref?: boolean }) => Promise<void>} */
 export async function sleep(time, { signal, ref = true } = {}) {
   if (signal?.aborted) return
@@ -29,16 +29,16 @@ export async function sleep(time, { signal, ref = true } = {}) {
   })
 }
 
-// onAbort calls a function when the signal aborts. It returns a function that undoes this.
+// onAbort calls callback when the signal aborts. It returns a function that removes the listener.
 export function onAbort(signal, callback) {
   if (!signal) return () => {}
-  setMaxListeners(0, signal) // Many locks can share a signal. Node would warn of a leak.
+  setMaxListeners(0, signal) // many locks can share a signal, which would trigger Node's leak warning
   signal.addEventListener('abort', callback)
   return () => signal.removeEventListener('abort', callback)
 }
 
-// linger calls an action with a signal that aborts some time after the given one, or after this call
-// if that has aborted already.
+// linger calls action with a new signal that aborts `time` ms after the given signal does. If the given signal has
+// already aborted, the delay starts now.
 export async function linger(signal, time, action) {
   const later = new AbortController()
   let timer
@@ -53,8 +53,8 @@ export async function linger(signal, time, action) {
   }
 }
 
-// afterIdle calls a function after some time. A long calculation counts as a second at most, because
-// the process can't read a response meanwhile. It returns a function that cancels the call.
+// afterIdle calls callback after the given time and returns a function that cancels the timer. Each event loop stall
+// counts as one second at most, because the process can't read a response while it's blocked.
 export function afterIdle(time, callback) {
   let timer
   const wait = (left) => { timer = left > 1000 ? setTimeout(() => wait(left - 1000), 1000) : setTimeout(callback, left) }
@@ -62,13 +62,13 @@ export function afterIdle(time, callback) {
   return () => clearTimeout(timer)
 }
 
-// jitter changes a time by up to 10 %, so that workers that started together don't stay in step.
+// jitter randomizes a duration by up to 10% so that workers that started together don't stay in lockstep.
 export function jitter(time) {
   return between(0.9 * time, 1.1 * time)
 }
 
-// retryDelay returns how long to wait after a failed request: 100 ms to 1 s, in addition to the
-// Retry-After of the response if that leaves time for another attempt.
+// retryDelay returns how long to wait after a failed request. The delay is 100 ms to 1 s, plus the response's
+// Retry-After if that still leaves time for another attempt.
 export function retryDelay(error, left) {
   const delay = between(100, 1000)
   const longer = delay + 1000 * (error?.retryAfter ?? 0)

@@ -12,40 +12,41 @@ import { fetchHTTP1 } from './http1.js'
 
 /** @typedef {{ method: string, path: string, headers?: Record<string, string>, timeout: number, agent?: Agent }} Request */
 
-// probeInterval is the shortest time between the starts of two probes. Each may count against the project's quota.
+// probeInterval is the minimum interval between starting probes. Each probe may count against the project's quota.
 const probeInterval = 2000
 
-// probeTimeout allows for a slow handshake, and leaves a lease of 30 seconds time for a second probe.
+// probeTimeout allows for a slow handshake but leaves time for a second probe within a 30-second lease.
 const probeTimeout = 10_000
 
-// probeTick is how often a probe checks whether it has to end.
+// probeTick is how often a probe checks whether it should give up.
 const probeTick = 500
 
-// slowAcquire is when an acquire without a wait is overdue. By default, the gateway waits two seconds for its store.
+// slowAcquire is how long a non-waiting acquire may take before it triggers a probe. By default, the gateway waits two
+// seconds for its store.
 const slowAcquire = 3000
 
 /**
- * Decides which connections a client uses. It never gives up one that responds until another has worked.
+ * Manages a client's connections. It never drops a responsive connection until a replacement is known to work.
  *
- * A connection that gives 503 may do so forever, as when the name has moved to another load balancer. But it may also be
- * the only one that the client can have, as when DNS is down. So requests stay on it, while a probe reads the lock on a
- * new connection. If that works, the client switches to the probe's agent.
+ * A connection that returns 503 may do so forever, for example if the hostname now points to another load balancer. But
+ * it may also be the only connection available, for example if DNS is down. Requests therefore keep using it while a
+ * probe reads the lock over a new connection. If the probe succeeds, the client switches to the probe's agent.
  */
 export class Connections {
   #url
   #reachesGateway
 
-  /** @type {WeakMap<Agent, Agent>} the agent of the last successful probe, by the global one that it's a copy of */
+  /** @type {WeakMap<Agent, Agent>} the last successful probe's agent, keyed by the global agent it was copied from */
   #proven = new WeakMap()
 
   /** @type {Promise<void> | undefined} */
   #probing
   #probed = -Infinity // start of the last probe
-  #retrying = 0 // number of calls that would repeat a failed request
+  #retrying = 0 // number of active calls that retry failed requests
 
   /**
-   * @param {string} url of the gateway
-   * @param {(read: Request, signal: AbortSignal) => Promise<boolean>} reachesGateway sends a probe, and never rejects
+   * @param {string} url the gateway's URL
+   * @param {(read: Request, signal: AbortSignal) => Promise<boolean>} reachesGateway sends a probe; never rejects
    */
   constructor(url, reachesGateway) {
     this.#url = url
@@ -53,10 +54,10 @@ export class Connections {
   }
 
   /**
-   * Sends a request, and starts a probe if its connection seems to be of no use.
+   * Sends a request and starts a probe if the connection looks unhealthy.
    * @param {Request} request
-   * @param {any} init as for fetch
-   * @param {() => void} [onStale] makes the caller repeat the request: see sendOrRepeat
+   * @param {any} init fetch options
+   * @param {() => void} [onStale] tells the caller to retry the request; see sendOrRepeat
    */
   async fetch({ method, path, headers, timeout, agent = this.#agent() }, init, onStale) {
     const onSent = (/** @type {ClientRequest} */ sent) => {
@@ -70,7 +71,7 @@ export class Connections {
   }
 
   /**
-   * Lets probes take their time to connect until a call has ended.
+   * Allows probes to keep connecting while call is pending, instead of giving up early to let the process exit.
    * @template T
    * @param {Promise<T>} call
    */
@@ -84,10 +85,10 @@ export class Connections {
   }
 
   /**
-   * Ends an overdue acquire once another connection has worked, so that it's repeated there. Its timeout could use up
-   * the caller's whole wait.
+   * Aborts a stalled acquire once a probe finds a working connection, so that it's retried on that connection. Letting
+   * it time out could use up the caller's entire wait.
    * @param {ClientRequest} sent
-   * @param {Agent} agent the one that has sent it
+   * @param {Agent} agent the agent that sent the request
    * @param {string} path
    */
   #leaveIfFrozen(sent, agent, path) {
@@ -105,42 +106,42 @@ export class Connections {
   }
 
   /**
-   * Starts a probe if one is due, and returns the one in progress.
-   * @param {string} path of a request
+   * Starts a probe if one is due. Returns the in-flight probe, if any.
+   * @param {string} path the request path
    */
   #probe(path) {
     const lock = /^\/locks\/[^/]+/.exec(path)?.[0]
     const isDue = !this.#probing && performance.now() - this.#probed >= probeInterval
 
-    // A lookup can't be canceled, so those of earlier probes would pile up in the thread pool.
+    // Don't probe during a DNS lookup. Lookups can't be canceled, so they would pile up in the thread pool.
     if (lock && isDue && !hasCustomAgent(this.#url) && !isLookingUp(this.#url)) {
       this.#probed = performance.now()
       this.#probing = this.#switchIfWorking(lock)
-        .catch(() => {}) // Node refuses a new agent if the proxy's URL has become invalid, which must not end the process
+        .catch(() => {}) // newAgent throws if the proxy URL has become invalid; don't crash the process
         .finally(() => { this.#probing = undefined })
     }
     return this.#probing
   }
 
-  /** @param {string} path of a lock */
+  /** @param {string} path the lock's URL path */
   async #switchIfWorking(path) {
     const { globalAgent } = protocolOf(this.#url)
     const fresh = newAgent(this.#url)
     if (!await this.#readInBackground(path, fresh)) return fresh.destroy()
 
-    // The shared agent keeps its connections for other clients.
+    // Only close an earlier probe's agent. Other clients still need the shared agent's connections.
     const previous = this.#proven.get(globalAgent)
     this.#proven.set(globalAgent, fresh)
     if (previous) {
-      previous.maxFreeSockets = 0 // requests in progress go on, and then close their connections
+      previous.maxFreeSockets = 0 // in-flight requests finish and then close their connections
       closeIdle(previous, this.#url)
     }
   }
 
   /**
-   * Reports whether a new agent reaches a gateway. That must not keep the process alive, but a socket does while it's
-   * connecting. So the probe ends early if it hasn't connected, and no call is waiting for its result.
-   * @param {string} path of a lock
+   * Reports whether a new agent can reach a gateway. A connecting socket keeps the process alive, which a probe must
+   * not do, so the probe gives up early if it's still connecting and no call needs its result.
+   * @param {string} path the lock's URL path
    * @param {Agent} agent
    * @returns {Promise<boolean>}
    */
@@ -158,7 +159,7 @@ export class Connections {
         if (left > 0 && !delaysExit) return
 
         controller.abort(left > 0 ? undefined : new Timeout())
-        socket?.destroy() // the signal doesn't end the wait for a proxy's tunnel
+        socket?.destroy() // aborting the signal doesn't cancel a pending proxy tunnel
         finish(false)
       }, probeTick).unref()
 
@@ -172,7 +173,8 @@ export class Connections {
 }
 
 /**
- * Calls a function with an agent's first socket. Behind a proxy, the request gets a socket only once the tunnel is open.
+ * Calls callback with the first socket that the agent creates. The request's socket event is too late, because behind a
+ * proxy it doesn't fire until the tunnel is open.
  * @param {Agent} agent
  * @param {(socket: Socket) => void} callback
  */

@@ -6,7 +6,7 @@ import { isKeyRefused, isLost, isPermanent } from './failures.js'
 
 /** @import { Failure } from './failures.js' */
 
-// longestOutage is how long a failed request is repeated, if the caller has set no limit.
+// longestOutage is how long to retry a failed request if the caller sets no limit.
 export const longestOutage = 60_000
 
 const gatewayCodes = [
@@ -15,25 +15,25 @@ const gatewayCodes = [
 ]
 
 /**
- * What one call knows about its way to the gateway.
+ * Tracks whether a call has reached the gateway, which determines the errors worth retrying.
  *
- * At first, a response from something else, such as a proxy's 404, means that the URL is wrong. Once the call
- * has reached the gateway, the URL is right, and such a response is an outage.
+ * Initially, a response from another server, such as a proxy's 404, means that the URL is wrong. Once the call has
+ * reached the gateway, the URL is known to be correct, so the same response is treated as an outage.
  */
 export class Contact {
   reached = false
   #canReport
 
   /**
-   * @param {() => boolean} canReport reports whether a run has a result that could still be reported under its lease.
-   * Giving up then would cost a run, so a refused key counts as an outage: it may be replaced in time.
+   * @param {() => boolean} canReport reports whether a finished run can still be reported before its lease expires.
+   * Giving up would lose that result, so a refused key is then treated as an outage, in case it's replaced in time.
    */
   constructor(canReport) {
     this.#canReport = canReport
   }
 
   /**
-   * Reports whether repeating a request that has failed with this error is pointless.
+   * Reports whether it's pointless to retry after this error.
    * @param {Failure} error
    */
   isHopeless(error) {
@@ -46,11 +46,11 @@ export class Contact {
   }
 
   /**
-   * Repeats a request during an outage.
+   * Retries a request during an outage.
    * @template T
    * @param {() => Promise<T>} send
    * @param {AbortSignal} signal
-   * @param {number} end when to give up, on the clock of performance.now
+   * @param {number} end the deadline, as a performance.now() timestamp
    */
   async retry(send, signal, end = performance.now() + longestOutage) {
     for (;;) {
@@ -69,7 +69,7 @@ export class Contact {
 }
 
 /**
- * Reports whether the gateway has refused a request for a reason that a person has to fix.
+ * Reports whether the gateway refused a request for a reason that needs human intervention.
  * @param {Failure} error
  */
 export function isRefusal(error) {
@@ -77,7 +77,7 @@ export function isRefusal(error) {
 }
 
 /**
- * Proxies may have error codes too, but don't return the request id.
+ * Reports whether an error response came from a gateway. Proxies may also send error codes, but not a request ID.
  * @param {unknown} error
  */
 export function isFromGateway(error) {

@@ -1,10 +1,10 @@
 import { STATUS_CODES } from 'node:http'
 
-// nextInLine is the holder while no worker has a lock yet, but the gateway keeps it for one.
+// nextInLine is the holder name that the gateway reports while a free lock is reserved for the first waiter.
 export const nextInLine = 'next in line'
 
-// The names are getters because a stack trace begins with them, and is recorded before there are any
-// fields.
+// Each class defines name as a getter because the stack trace, which starts with the name, is captured before instance
+// fields are initialized.
 
 export class ResponseError extends Error {
   get name() { return 'ResponseError' }
@@ -16,8 +16,8 @@ export class ResponseError extends Error {
     this.outcome = body.outcome
     this.requestId = requestId(response)
     this.retryAfter = retryAfter(response)
-    this.job = body.job // with lease_limit_reached, if the acquire has asked for it
-    this.oldKey = response.oldKey // the key was refused, but its file has a new one by now
+    this.job = body.job // job state, sent with lease_limit_reached if the acquire requested it
+    this.oldKey = response.oldKey // the key was refused, but the key file has since changed
   }
 }
 
@@ -35,7 +35,7 @@ export class LockHeldError extends ResponseError {
     this.acquiredAt = toDate(since)
     this.availableAt = toDate(body.available_at)
     this.waited = response.headers.has('Preference-Applied') // the gateway waited before it responded
-    // On the gateway's clock, and up to a second early. NaN if the response doesn't tell.
+    // The gateway's time of response, up to a second early, or NaN if it can't be determined.
     this.respondedAt = Date.parse(body.available_at) - 1000 * parseInt(response.headers.get('Retry-After'))
   }
 }
@@ -76,7 +76,7 @@ function describe(response, { error, code }) {
   let message = typeof error === 'string' ? error : STATUS_CODES[response.status] // a proxy may send anything
   if (location) message = `Redirected to ${location}: use the URL of that server.`
   if (response.status === 407) message = 'The proxy needs a valid user and password: put them in its URL.'
-  const source = id ? `, request ${id}` : response.through ?? '' // without an id, it may be the proxy's own response
+  const source = id ? `, request ${id}` : response.through ?? '' // without an ID, it may be from the proxy
   return `${message} (${response.status}${code ? ` ${code}` : ''}${source})`
 }
 
@@ -84,7 +84,7 @@ function requestId(response) {
   return response.headers.get('X-Volcano-Request-Id') ?? undefined
 }
 
-// retryAfter returns at most 60 seconds, and 0 if the response doesn't say.
+// retryAfter returns the Retry-After header in seconds, capped at 60, or 0 if it's missing.
 function retryAfter(response) {
   const seconds = Number(response.headers.get('Retry-After'))
   return seconds > 0 ? Math.min(seconds, 60) : 0

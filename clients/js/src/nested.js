@@ -1,13 +1,13 @@
 // @ts-check
 
 /**
- * The leases that the work with a signal runs under, each as "name=fencing token".
+ * Maps the signal passed to a work function to the leases that the work runs under, each as "name=fencing token".
  * @type {WeakMap<AbortSignal, string[]>}
  */
 const leases = new WeakMap()
 
 /**
- * Records that the work with the lease's signal runs under this lease, and under those of its caller.
+ * Associates the lease's signal with this lease and any leases that the caller already holds.
  * @param {{ name: string, fencingToken: number, signal: AbortSignal }} lease
  * @param {AbortSignal} [caller]
  */
@@ -16,7 +16,7 @@ export function enclose({ name, fencingToken, signal }, caller) {
 }
 
 /**
- * Returns the fencing tokens of leases on a lock that the caller runs under.
+ * Returns the fencing tokens of the caller's enclosing leases on the named lock.
  * @param {string} name
  * @param {AbortSignal} [signal]
  */
@@ -25,7 +25,7 @@ export function enclosingTokens(name, signal) {
 }
 
 /**
- * The outermost leases are those that gateway run has put into the environment.
+ * Returns the leases associated with signal, falling back to those that `gateway run` lists in the environment.
  * @param {AbortSignal} [signal]
  */
 function enclosing(signal) {

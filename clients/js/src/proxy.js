@@ -5,8 +5,8 @@ import { STATUS_CODES } from 'node:http'
 import { ResponseError } from './errors.js'
 
 /**
- * Reports whether a URL names loopback, or a wildcard address, which also reaches this machine. Node would use its proxy
- * even for those. That would connect to itself instead, and see the key.
+ * Reports whether the URL's host is a loopback or wildcard address, both of which reach this machine. Node would proxy
+ * even these requests, so the proxy would see the key and connect to its own host instead.
  * @param {string} url
  */
 export function isThisMachine(url) {
@@ -14,23 +14,24 @@ export function isThisMachine(url) {
 }
 
 /**
- * Returns " through the proxy HOST" for a message, or '' if the agent isn't known to use one.
+ * Returns " through the proxy HOST" for use in error messages, or '' if the agent isn't known to use a proxy.
  * @param {any} agent
- * @param {string} url of the gateway
+ * @param {string} url the gateway's URL
  */
 export function throughProxy(agent, url) {
-  const address = String(agent.proxy ?? builtInProxy(agent, new URL(url))) // https-proxy-agent and its relatives have the first
+  // https-proxy-agent and similar packages set agent.proxy.
+  const address = String(agent.proxy ?? builtInProxy(agent, new URL(url)))
   if (!URL.canParse(address)) return ''
 
-  // A password with one of / ? # ends the host early, so the host may be a part of the password.
+  // An unescaped /, ? or # in the password cuts the host short, so printing the host could leak part of the password.
   const { host, pathname, search, hash } = new URL(address)
   if ((pathname + search + hash).includes('@')) return ' through a proxy with an invalid URL (percent-encode its password)'
   return ` through the proxy ${host}`
 }
 
 /**
- * Returns the URL of the proxy that Node itself uses, if any. Node has no public way to ask, and its rules for
- * NO_PROXY change between versions. If this one stops working, messages only lose the name.
+ * Returns the URL of the proxy that Node itself uses, if any. This relies on Node internals because there is no public
+ * API and the NO_PROXY rules vary between versions. If it breaks, error messages just omit the proxy's name.
  * @param {any} agent
  * @param {URL} gateway
  * @returns {string | undefined}
@@ -41,12 +42,12 @@ function builtInProxy(agent, { hostname, port }) {
   return config?.shouldUseProxy?.(hostname, port || agent.defaultPort) ? config.href : undefined
 }
 
-/** A proxy has refused to connect to the gateway, so the request wasn't sent. */
+/** A proxy refused to connect to the gateway, so the request wasn't sent. */
 class TunnelError extends ResponseError {}
 
 /**
- * Returns the proxy's refusal, if that is why a request has failed. It leaves out Node's error, which quotes the
- * proxy's password.
+ * Returns a TunnelError if the request failed because the proxy refused it. Node's error is omitted because it contains
+ * the proxy password.
  * @param {any} cause
  * @param {string} through from throughProxy
  */
@@ -60,7 +61,7 @@ export function tunnelError(cause, through) {
 }
 
 /**
- * Removes the user and password from the URLs in Node's error about a tunnel.
+ * Strips the username and password from URLs in Node's tunnel errors.
  * @param {Error & { code?: string }} cause
  */
 export function withoutPassword(cause) {
@@ -69,7 +70,7 @@ export function withoutPassword(cause) {
 }
 
 /**
- * Reports whether it's certain that a proxy hasn't passed the request on.
+ * Reports whether the request definitely didn't get past the proxy.
  * @param {Error & { cause?: any }} error
  */
 export function stoppedAtProxy(error) {

@@ -10,8 +10,8 @@ import { hadNoEffect, isLost } from './failures.js'
 /** @import { Gateway } from './gateway.js' */
 
 /**
- * Releases the lock, and has the gateway write the mark. Returns the end of the run on the gateway's clock, or
- * nothing if an older gateway has refused the request. Otherwise the claim is settled, even after an error.
+ * Releases the lock and asks the gateway to write the mark. Returns the run's end time on the gateway's clock, or
+ * undefined if an older gateway refused the request. Except in that case, it sets claim.settled, even if it throws.
  * @param {Gateway} gateway
  * @param {Claim} claim
  * @param {AbortSignal} [caller]
@@ -20,12 +20,12 @@ import { hadNoEffect, isLost } from './failures.js'
 export function releaseAsDone(gateway, claim, caller) {
   const end = performance.now() + longestOutage
   let inTime = claim.left() > 0
-  // A cancellation doesn't end this at once: without the mark, another worker would repeat the job.
+  // Keep going briefly after cancellation. Without the mark, another worker would rerun the job.
   return linger(caller, releaseLinger, async (/** @type {AbortSignal} */ signal) => {
     try {
       let endedAt = await reportSuccess(gateway, claim, signal, end)
       if (!endedAt) {
-        // The lease had ended, but the lock is still free. Only its holder can report a success.
+        // The lease has ended, but the lock is still free. Reacquire it, since only the holder can report success.
         inTime = false
         const request = claim.request('POST')
         await claim.whileRetrying(claim.contact.retry(() => claim.extend(request, signal), signal, end))
@@ -44,7 +44,7 @@ export function releaseAsDone(gateway, claim, caller) {
 }
 
 /**
- * Returns NaN if the release had no lease to end.
+ * Sends a release that reports success. Returns the recorded end time, or NaN if there was no lease to release.
  * @param {Gateway} gateway
  * @param {Claim} claim
  * @param {AbortSignal} signal
@@ -53,8 +53,8 @@ export function releaseAsDone(gateway, claim, caller) {
 async function reportSuccess(gateway, claim, signal, end) {
   let endedAt = NaN
   const onHeaders = (/** @type {Headers} */ headers) => { endedAt = Date.parse(headers.get('X-Volcano-Job-Recorded') ?? '') }
-  // During an upgrade, this can reach an older gateway, which would free the lock without writing the mark. It
-  // refuses the request instead, because the lock token is in another header.
+  // During an upgrade, this request can reach an older gateway, which would free the lock without writing the mark.
+  // Sending the lock token in a different header makes that gateway refuse the request instead.
   const { headers: { 'X-Volcano-Lock-Token': token, ...others }, timeout, ...request } = claim.request('DELETE')
   const send = () => {
     const headers = { ...others, 'X-Volcano-Job-Token': token, ...claim.report(`succeeded; period=${Math.ceil(claim.job.period)}`) }
@@ -64,7 +64,7 @@ async function reportSuccess(gateway, claim, signal, end) {
     })
   }
   await claim.whileRetrying(claim.contact.retry(send, signal, end)).catch((/** @type {any} */ error) => {
-    if (!endedAt) throw error // a repeat is confirmed even if the lock has its next holder
+    if (!endedAt) throw error // the gateway confirms a retried report even if the lock has a new holder
   })
   return endedAt
 }

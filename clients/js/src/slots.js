@@ -5,7 +5,7 @@ import { InvalidResponse } from './failures.js'
 const maxSlots = 100
 
 /**
- * Throws unless the option `slots` is missing or valid.
+ * Throws if the `slots` option is set but invalid.
  * @param {unknown} slots
  * @param {boolean} isJob
  */
@@ -18,7 +18,7 @@ export function checkSlots(slots, isJob) {
 }
 
 /**
- * Returns the names of the locks that an acquire can get.
+ * Returns the lock names that an acquire may be granted: one per slot, or just name if there are no slots.
  * @param {string} name
  * @param {number} [slots]
  */
@@ -27,7 +27,7 @@ export function candidates(name, slots) {
 }
 
 /**
- * Returns the slot that the response to an acquire names. A proxy may have put something in front of the path.
+ * Returns the slot number from an acquire response's Location header, ignoring any path prefix added by a proxy.
  * @param {string | null | undefined} location
  * @param {string} name
  * @param {number} slots
