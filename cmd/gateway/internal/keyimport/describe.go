@@ -23,8 +23,8 @@ const (
 	inUTC          note = "times without a zone are in UTC"
 )
 
-// maxNamedLines is how many lines a note names.
-const maxNamedLines = 5
+// maxListedLines is how many lines a note names.
+const maxListedLines = 5
 
 // Summary says how many projects and keys the plan creates, changes and ends.
 func (p *Plan) Summary() string {
@@ -37,14 +37,14 @@ func (p *Plan) Notes() (notes []string) {
 	for _, n := range slices.Sorted(maps.Keys(p.notes)) {
 		notes = append(notes, fmt.Sprintf("%s (%s)", n, describeLines(p.notes[n])))
 	}
-	if len(p.lacking) > 0 {
-		notes = append(notes, fmt.Sprintf("adopted keys that aren't in the file keep working (keys: %d); revoke one with gateway key revoke PROJECT ID:", len(p.lacking)))
+	if len(p.notInFile) > 0 {
+		notes = append(notes, fmt.Sprintf("adopted keys that aren't in the file keep working (keys: %d); revoke one with gateway key revoke PROJECT ID:", len(p.notInFile)))
 	}
 	return notes
 }
 
 // Lacking returns a line for each live adopted key that the file doesn't have.
-func (p *Plan) Lacking() []string { return slices.Sorted(slices.Values(p.lacking)) }
+func (p *Plan) Lacking() []string { return slices.Sorted(slices.Values(p.notInFile)) }
 
 // describe returns the arguments with which gateway key revoke ends a key, and then its project's name.
 func (r *registryState) describe(key *manager.Key) string {
@@ -57,7 +57,7 @@ func (r *registryState) describe(key *manager.Key) string {
 
 func describeLines(lines []int) string {
 	var numbers []string
-	for _, line := range lines[:min(len(lines), maxNamedLines)] {
+	for _, line := range lines[:min(len(lines), maxListedLines)] {
 		numbers = append(numbers, strconv.Itoa(line))
 	}
 

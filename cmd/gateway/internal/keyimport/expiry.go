@@ -70,8 +70,8 @@ var (
 	weekday = regexp.MustCompile(`^(MON|TUE|WED|THU|FRI|SAT|SUN)[A-Z]*`)
 	ordinal = regexp.MustCompile(`(\d)(ST|ND|RD|TH)\b`)
 
-	// forLayouts leaves only spaces between a date's parts. British English abbreviates September with four letters.
-	forLayouts = strings.NewReplacer("-", " ", "/", " ", ".", " ", ",", " ", "SEPTEMBER", "SEP", "SEPT", "SEP")
+	// dateNormalizer leaves only spaces between a date's parts. British English abbreviates September with four letters.
+	dateNormalizer = strings.NewReplacer("-", " ", "/", " ", ".", " ", ",", " ", "SEPTEMBER", "SEP", "SEPT", "SEP")
 
 	dateLayouts = []string{
 		"2006 1 2", "2006 Jan 2", "2006 January 2",
@@ -85,7 +85,7 @@ var (
 func parseDate(text string) (time.Time, error) {
 	text = weekday.ReplaceAllString(text, "")
 	text = ordinal.ReplaceAllString(text, "$1")
-	text = strings.TrimSpace(forLayouts.Replace(text))
+	text = strings.TrimSpace(dateNormalizer.Replace(text))
 
 	var days []time.Time
 	for _, layout := range dateLayouts {

@@ -22,8 +22,8 @@ type Plan struct {
 	ends, projects, adoptions, changes []step
 	unchanged                          int // number of keys that need no call
 
-	notes   map[note][]int // the lines that each note is about
-	lacking []string       // a line about each live adopted key that the file doesn't have
+	notes     map[note][]int // the lines that each note is about
+	notInFile []string       // a line about each live adopted key that the file doesn't have
 }
 
 // step is one call, for a row of the file.
@@ -64,9 +64,9 @@ func NewPlan(ctx context.Context, client *manager.Client, file File) (*Plan, err
 	}
 	p.checkLimits(&mistakes)
 
-	for id, key := range registered.owners {
+	for id, key := range registered.keysByID {
 		if _, isInFile := p.byKey[id]; !isInFile && key.IsAdopted() && key.IsLive(p.now) {
-			p.lacking = append(p.lacking, registered.describe(key))
+			p.notInFile = append(p.notInFile, registered.describe(key))
 		}
 	}
 	return &p.Plan, mistakes.orNil()
@@ -88,7 +88,7 @@ func (p *planner) add(row *Row) error {
 	}
 	p.byKey[row.id] = s
 
-	switch owner := p.registered.owners[row.id]; {
+	switch owner := p.registered.keysByID[row.id]; {
 	case owner != nil && !owner.IsAdopted():
 		return errors.New("the registry has issued this key, so it can't be adopted; remove the row")
 	case owner != nil && owner.Project != id:
@@ -189,7 +189,7 @@ func (p *planner) addProject(s step, known *manager.Project) error {
 func (p *planner) checkLimits(mistakes *Mistakes) {
 	live := map[uuid.UUID]int{}
 	adopted := map[uuid.UUID]int{}
-	for _, key := range p.registered.owners {
+	for _, key := range p.registered.keysByID {
 		if key.IsLive(p.now) {
 			live[key.Project]++
 		}

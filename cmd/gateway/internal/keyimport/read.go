@@ -111,9 +111,9 @@ func columnNamed(cell string) string {
 	return ""
 }
 
-var betweenWords = strings.NewReplacer("_", "", "-", "", " ", "")
+var separatorRemover = strings.NewReplacer("_", "", "-", "", " ", "")
 
-func foldName(name string) string { return betweenWords.Replace(strings.ToLower(name)) }
+func foldName(name string) string { return separatorRemover.Replace(strings.ToLower(name)) }
 
 // unknownColumn refuses a column that can't be skipped, because it might say that a key is inactive.
 func unknownColumn(index int, name string) error {

@@ -26,7 +26,7 @@ type Copies struct {
 // Add notes an event. It doesn't keep it.
 func (c *Copies) Add(e *audit.Event) {
 	hash := c.hash(e)
-	if !c.takes(hash) {
+	if !c.isSampled(hash) {
 		return
 	}
 	if _, isCopy := c.sample[hash]; isCopy {
@@ -40,11 +40,11 @@ func (c *Copies) Add(e *audit.Event) {
 	c.sample[hash] = 0
 	for len(c.sample) > maxSample {
 		c.zeroBits++
-		maps.DeleteFunc(c.sample, func(hash uint64, _ int64) bool { return !c.takes(hash) })
+		maps.DeleteFunc(c.sample, func(hash uint64, _ int64) bool { return !c.isSampled(hash) })
 	}
 }
 
-func (c *Copies) takes(hash uint64) bool { return bits.TrailingZeros64(hash) >= c.zeroBits }
+func (c *Copies) isSampled(hash uint64) bool { return bits.TrailingZeros64(hash) >= c.zeroBits }
 
 // Count returns the number of events that repeat an earlier one.
 func (c *Copies) Count() (copies int64, isEstimate bool) {

@@ -114,14 +114,14 @@ func (c *Client) attempt(ctx context.Context, r call) error {
 		return fmt.Errorf("can't reach the gateway: %w", failed)
 	}
 	if err != nil {
-		return r.unknown(fmt.Errorf("no response from %s: %w", request.URL.Host, mask.HTTPError(err)))
+		return r.withUnknownOutcome(fmt.Errorf("no response from %s: %w", request.URL.Host, mask.HTTPError(err)))
 	}
 	defer response.Body.Close() //nolint:errcheck // only read
 
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
 	switch {
 	case err != nil:
-		return r.unknown(fmt.Errorf("incomplete response from %s: %w", request.URL.Host, mask.HTTPError(err)))
+		return r.withUnknownOutcome(fmt.Errorf("incomplete response from %s: %w", request.URL.Host, mask.HTTPError(err)))
 	case response.StatusCode != http.StatusOK && response.StatusCode != http.StatusCreated:
 		return r.refusal(response, body)
 	case json.Unmarshal(body, r.result) != nil || !r.isExpected():
@@ -152,30 +152,30 @@ func (c *Client) newRequest(ctx context.Context, r call) (*http.Request, error) 
 
 // refusal returns the error for a response that isn't a success.
 func (r call) refusal(response *http.Response, body []byte) error {
-	var said struct{ Error, Code, Outcome string }
-	_ = json.Unmarshal(body, &said) // the response of a balancer or an API may not be JSON
+	var decoded struct{ Error, Code, Outcome string }
+	_ = json.Unmarshal(body, &decoded) // the response of a balancer or an API may not be JSON
 
 	status := response.StatusCode
 	err := &locks.Error{
-		Status: status, Code: said.Code, Message: cmp.Or(said.Error, http.StatusText(status)),
+		Status: status, Code: decoded.Code, Message: cmp.Or(decoded.Error, http.StatusText(status)),
 		RequestID: response.Header.Get("X-Volcano-Request-Id"),
 	}
 
 	// The registry always has the list of projects, and never needs the upstream.
 	isListMissing := status == http.StatusNotFound && strings.HasPrefix(r.path, "/projects?")
 	switch {
-	case isListMissing || said.Code == middleware.CodeUpstream || said.Code == middleware.CodeUpstreamTimeout:
+	case isListMissing || decoded.Code == middleware.CodeUpstream || decoded.Code == middleware.CodeUpstreamTimeout:
 		return fmt.Errorf("status %d, so %w", status, ErrNoRegistry)
-	case status >= http.StatusInternalServerError && said.Outcome != "not_applied":
-		return r.unknown(err)
-	case said.Code == "":
+	case status >= http.StatusInternalServerError && decoded.Outcome != "not_applied":
+		return r.withUnknownOutcome(err)
+	case decoded.Code == "":
 		return fmt.Errorf("status %d, and %w", status, ErrNoRegistry)
 	}
 	return err
 }
 
-// unknown adds ErrUnknownOutcome to the error of a change.
-func (r call) unknown(err error) error {
+// withUnknownOutcome adds ErrUnknownOutcome to the error of a change.
+func (r call) withUnknownOutcome(err error) error {
 	if r.method == http.MethodGet {
 		return err
 	}

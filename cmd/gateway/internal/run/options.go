@@ -148,8 +148,8 @@ func (o Options) isJob() bool { return o.Once != 0 || o.Every != 0 }
 // isWatched reports whether this run asks the gateway to watch the job.
 func (o Options) isWatched() bool { return o.Every != 0 || o.Overdue != 0 }
 
-// shownAs returns the name that others see while the command runs.
-func (o Options) shownAs() string {
+// holderName returns the name that others see while the command runs.
+func (o Options) holderName() string {
 	if o.Holder != "" {
 		return o.Holder
 	}

@@ -24,13 +24,13 @@ var assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
 func (o Options) checkCommand() (text string, code int) {
 	name := o.Command[0]
 	_, err := exec.LookPath(name)
-	if err == nil && !changesOnlyItself(o.Command) {
+	if err == nil && !isNoOpBuiltIn(o.Command) {
 		return "", 0
 	}
 
 	switch {
 	case builtIns[name] != "":
-		hint := o.shellHint(builtIns[name], preparation(o.Command))
+		hint := o.shellHint(builtIns[name], builtInExample(o.Command))
 		return name + " only works in a shell, and what follows && or ; runs without the lock. " + hint, exitNotFound
 	case isMissing(err) && assignment.MatchString(name):
 		variable := assignment.FindString(name) + "..." // its value may be a secret
@@ -73,11 +73,11 @@ func isMissing(err error) bool {
 	return errors.Is(err, exec.ErrNotFound) || errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ENAMETOOLONG)
 }
 
-// changesOnlyItself reports whether the command would succeed without any effect. macOS and Red Hat have programs for
+// isNoOpBuiltIn reports whether the command would succeed without any effect. macOS and Red Hat have programs for
 // some built-ins. After `gateway run job -- cd /app && ./job`, every machine would then run ./job without the lock.
 //
 // Other such programs stay allowed, because they can do something: command, read, or ulimit -n, which prints a limit.
-func changesOnlyItself(command []string) bool {
+func isNoOpBuiltIn(command []string) bool {
 	switch command[0] {
 	case "cd":
 		return true
@@ -87,8 +87,8 @@ func changesOnlyItself(command []string) bool {
 	return false
 }
 
-// preparation returns a line that starts with a built-in. A shell has usually kept the rest of the line for itself.
-func preparation(command []string) string {
+// builtInExample returns a line that starts with a built-in. A shell has usually kept the rest of the line for itself.
+func builtInExample(command []string) string {
 	if command[0] == "export" { // its values may be secrets
 		return "export ... && COMMAND"
 	}

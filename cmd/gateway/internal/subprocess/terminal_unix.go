@@ -14,11 +14,11 @@ import (
 // it can read, and gets Ctrl-C and Ctrl-Z. The shell puts the supervisor's group there, along with
 // the other commands of a pipeline.
 type terminal struct {
-	file       int  // file descriptor; -1 without a terminal
-	supervisor int  // process group of the supervisor
-	command    int  // process group of the command
-	wanted     bool // the command should be in the foreground whenever the supervisor would be
-	given      bool // the command is in the foreground now
+	file            int  // file descriptor; -1 without a terminal
+	supervisor      int  // process group of the supervisor
+	command         int  // process group of the command
+	wantsForeground bool // the command should be in the foreground whenever the supervisor would be
+	hasForeground   bool // the command is in the foreground now
 }
 
 func openTerminal(supervisor int) *terminal {
@@ -31,7 +31,7 @@ func openTerminal(supervisor int) *terminal {
 
 	// The command gets the terminal from the start only if that is its stdin (0) and its stdout (1). In a pipeline,
 	// another command such as less may need the terminal.
-	t.wanted = t.isForeground(0) && t.isForeground(1)
+	t.wantsForeground = t.isForeground(0) && t.isForeground(1)
 	return t
 }
 
@@ -43,8 +43,8 @@ func (t *terminal) isForeground(file int) bool {
 
 // attributes returns how to start the command.
 func (t *terminal) attributes() *syscall.SysProcAttr {
-	t.given = t.wanted && t.isForeground(t.file)
-	if t.given {
+	t.hasForeground = t.wantsForeground && t.isForeground(t.file)
+	if t.hasForeground {
 		return &syscall.SysProcAttr{Foreground: true, Ctty: t.file} // implies Setpgid
 	}
 	return &syscall.SysProcAttr{Setpgid: true}
@@ -52,15 +52,15 @@ func (t *terminal) attributes() *syscall.SysProcAttr {
 
 // give puts the command into the foreground, if the supervisor is there.
 func (t *terminal) give() {
-	if t.wanted && t.isForeground(t.file) {
-		t.given = t.set(t.command)
+	if t.wantsForeground && t.isForeground(t.file) {
+		t.hasForeground = t.set(t.command)
 	}
 }
 
 // take puts the supervisor back into the foreground. It returns false if the command wasn't in the foreground.
 func (t *terminal) take() bool {
-	taken := t.given && t.set(t.supervisor)
-	t.given = false
+	taken := t.hasForeground && t.set(t.supervisor)
+	t.hasForeground = false
 	return taken
 }
 
@@ -68,14 +68,14 @@ func (t *terminal) set(group int) bool {
 	return unix.IoctlSetPointerInt(t.file, unix.TIOCSPGRP, group) == nil
 }
 
-// stopped handles a signal that has stopped the command: Ctrl-Z, or the use of the terminal while
+// handleStop handles a signal that has stopped the command: Ctrl-Z, or the use of the terminal while
 // in the background. It reports whether the command can continue.
-func (t *terminal) stopped(by syscall.Signal) bool {
+func (t *terminal) handleStop(by syscall.Signal) bool {
 	switch {
 	case t.file < 0 || by == syscall.SIGSTOP:
 		return false // another program has stopped the command, and has to continue it
 	case by != syscall.SIGTSTP && t.isForeground(t.file): // the command needs the terminal, and the supervisor has it
-		t.wanted = true
+		t.wantsForeground = true
 		t.give()
 		return true
 	}

@@ -30,8 +30,8 @@ type pathMode struct {
 var (
 	homes = []string{"/home", "/root", "/run/user"}
 
-	// ownFolders has the directives that give a unit a writable folder, and the parents of those folders.
-	ownFolders = map[string]string{
+	// managedDirs has the directives that give a unit a writable folder, and the parents of those folders.
+	managedDirs = map[string]string{
 		"StateDirectory": "/var/lib", "LogsDirectory": "/var/log", "CacheDirectory": "/var/cache", "RuntimeDirectory": "/run",
 		"ConfigurationDirectory": "/etc",
 	}
@@ -56,7 +56,7 @@ func ParseSandbox(shown string) Sandbox {
 	const destination = 1 // index in an entry of the form SOURCE:DESTINATION:OPTIONS
 	readOnlyBinds := unit.paths("BindReadOnlyPaths", destination)
 	writableBinds := unit.paths("BindPaths", destination)
-	for directive, parent := range ownFolders {
+	for directive, parent := range managedDirs {
 		for _, name := range unit.paths(directive, 0) {
 			writableBinds = append(writableBinds, filepath.Join(parent, name))
 		}
@@ -131,7 +131,7 @@ func (s Sandbox) Warning(use Use) string {
 	}
 
 	var obstacle, remedy string
-	if hidden, found := s.hiding(filepath.Clean(use.Path), target); found {
+	if hidden, found := s.hiddenBy(filepath.Clean(use.Path), target); found {
 		obstacle = "hides " + use.Path + " (" + hidden.directive + ")"
 		remedy = hidden.remedyFor(folder, use.Writes)
 	} else if directive := s.readOnlyBy(target); directive != "" && use.Writes && !isSpecial(target) {
@@ -163,8 +163,8 @@ func allow(directive, folder string) string {
 	return directive + "=" + folder
 }
 
-// hiding returns what hides one of the paths, which are those of a link and of its target.
-func (s Sandbox) hiding(paths ...string) (hiddenPath, bool) {
+// hiddenBy returns what hides one of the paths, which are those of a link and of its target.
+func (s Sandbox) hiddenBy(paths ...string) (hiddenPath, bool) {
 	for _, hidden := range s.hidden {
 		for _, path := range paths {
 			showsPath := func(bind string) bool { return isWithin(bind, hidden.path) && isWithin(path, bind) }

@@ -52,11 +52,11 @@ func (c *cursor) addWords(words []string, start, indent int) {
 }
 
 // indentFor returns the indent of a line that begins with a word of this width: the wanted one, or less if necessary.
-func (c *cursor) indentFor(width, wanted int) int {
-	fallback := min(wanted, belowIndent)
+func (c *cursor) indentFor(width, preferred int) int {
+	fallback := min(preferred, belowIndent)
 	switch {
-	case wanted+width <= c.width:
-		return wanted
+	case preferred+width <= c.width:
+		return preferred
 	case width <= c.width:
 		return min(fallback, c.width-width)
 	}
