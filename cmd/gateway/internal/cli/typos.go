@@ -6,14 +6,14 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// closestCommand returns the command or the group of commands that was probably meant, or "".
+// closestCommand returns the command or command group that the user probably meant, or "" if none is close.
 func (p Program) closestCommand(args []string) (name string) {
 	closest := 3 // fewest typos so far; a command with 3 or more is never suggested
 	for _, c := range p.Commands {
 		typed := strings.Join(args[:min(len(args), len(strings.Fields(c.Name)))], " ")
 		typos := input.Distance(typed, c.Name)
 		isSimilar := typos < closest && typos <= len(typed)/2
-		isOwnGroup := c.Name == args[0] // "locks" is no suggestion for "locks shwo"
+		isOwnGroup := c.Name == args[0] // don't suggest "locks" for "locks shwo"
 		if c.Does != "" && isSimilar && !isOwnGroup {
 			name = c.Name
 			closest = typos

@@ -9,16 +9,17 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
 )
 
-// Progress describes a call that has succeeded.
+// Progress is reported after each successful registry call.
 type Progress struct {
-	Done, Total int // numbers of calls
+	Done, Total int // completed and planned calls
 	Line        int
-	Warnings    []string // the registry's
+	Warnings    []string // warnings returned by the registry
 }
 
-// Apply makes the calls of the plan, and stops at the first that fails. It calls report after each, one at a time.
+// Apply makes the planned registry calls, stopping at the first failure. It calls report after each success, never concurrently.
 //
-// Keys are ended first, so that no refusal of another row keeps one working, and so that they make space for new ones.
+// Revocations and expirations go first, so that a failure on another row can't leave those keys active. This also frees
+// up capacity for new keys.
 func (p *Plan) Apply(ctx context.Context, report func(Progress)) error {
 	a := applier{report: report, total: len(p.ends) + len(p.projects) + len(p.adoptions) + len(p.changes)}
 	a.run(ctx, p.ends, p.end)
@@ -44,7 +45,7 @@ type applier struct {
 	err  error // the first error
 }
 
-// run returns when no call is in progress. After an error it lets those finish, so that their outcome is known.
+// run runs call concurrently for each step. It waits for in-flight calls even after an error, so that their outcome is known.
 func (a *applier) run(ctx context.Context, steps []step, call func(context.Context, step) ([]string, error)) {
 	var calls sync.WaitGroup
 	defer calls.Wait()

@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
 )
 
-// note says why some rows don't have the effect that their author may expect.
+// note explains why some rows may not have the effect the user expects.
 type note string
 
 const (
@@ -23,16 +23,16 @@ const (
 	inUTC          note = "times without a zone are in UTC"
 )
 
-// maxListedLines is how many lines a note names.
+// maxListedLines is the maximum number of line numbers listed in a note.
 const maxListedLines = 5
 
-// Summary says how many projects and keys the plan creates, changes and ends.
+// Summary describes how many projects the plan creates and how many keys it adopts, changes or deactivates.
 func (p *Plan) Summary() string {
 	return fmt.Sprintf("projects: %d to create\nkeys: %d to adopt, %d to change, %d to end, %d to leave as they are\n",
 		len(p.projects), len(p.adoptions), len(p.changes), len(p.ends), p.unchanged)
 }
 
-// Notes says what the plan leaves undone, or has assumed. The last note introduces [Plan.Lacking], unless that is empty.
+// Notes describes what the plan skips or assumes. If [Plan.Lacking] is non-empty, the last note serves as its heading.
 func (p *Plan) Notes() (notes []string) {
 	for _, n := range slices.Sorted(maps.Keys(p.notes)) {
 		notes = append(notes, fmt.Sprintf("%s (%s)", n, describeLines(p.notes[n])))
@@ -43,10 +43,10 @@ func (p *Plan) Notes() (notes []string) {
 	return notes
 }
 
-// Lacking returns a line for each live adopted key that the file doesn't have.
+// Lacking returns one line of text for each live adopted key that is missing from the file.
 func (p *Plan) Lacking() []string { return slices.Sorted(slices.Values(p.notInFile)) }
 
-// describe returns the arguments with which gateway key revoke ends a key, and then its project's name.
+// describe returns the "gateway key revoke" arguments for key, followed by the project name.
 func (r *registryState) describe(key *manager.Key) string {
 	line := key.Project.String() + " " + key.ID
 	if project := r.projects[key.Project]; project != nil && project.Name != "" {

@@ -1,9 +1,9 @@
-// Package keyimport is gateway key import: it makes the registry adopt the keys in a CSV file.
+// Package keyimport implements "gateway key import", which adopts the keys from a CSV file into the registry.
 //
-// [Read] checks each row by itself, [NewPlan] compares the rows with the registry, and [Plan.Apply] makes the calls that
-// are needed. So a bad row changes nothing, and an import that was interrupted can simply be repeated.
+// [Read] validates each row on its own, [NewPlan] compares the rows with the registry, and [Plan.Apply] makes the
+// necessary calls. As a result, a file with a bad row changes nothing, and an interrupted import can simply be rerun.
 //
-// A plan may be outdated when it's applied. That is safe, because the registry itself never brings a key back.
+// A plan may be stale by the time it's applied. That is safe because the registry never reactivates a key.
 //
-// Messages name lines and columns, but never quote a cell: in a file with a mistake, any of them may be a key.
+// Messages refer to lines and columns but never quote a cell, since any cell of a malformed file could be a key.
 package keyimport

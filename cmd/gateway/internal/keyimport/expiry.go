@@ -42,7 +42,7 @@ func parseExpiry(text string) (time.Time, error) {
 // dateWithClock has three groups: the date, the time of day, and the zone.
 var dateWithClock = regexp.MustCompile(`^(.+?)[T ](\d\d?:[\d:.,]+(?: ?[AP]M)?)(.*)$`)
 
-// splitExpiry returns the parts in upper case. A date alone means its midnight.
+// splitExpiry splits text into an uppercased date, time of day and zone. The time defaults to midnight.
 func splitExpiry(text string) (date, clock, zone string) {
 	text = strings.Join(strings.Fields(strings.ToUpper(input.Clean(text))), " ")
 	if parts := dateWithClock.FindStringSubmatch(text); parts != nil {
@@ -56,7 +56,7 @@ func hasZone(expiry string) bool {
 	return zone != ""
 }
 
-// as24Hours rewrites a time of day like 9:00 PM as ISO 8601 has it. It returns an invalid one as it is.
+// as24Hours converts a time of day like 9:00 PM to ISO 8601 format. It returns invalid input unchanged.
 func as24Hours(clock string) string {
 	for _, layout := range []string{"15:04:05", "15:04", "3:04:05PM", "3:04PM"} {
 		if at, err := time.Parse(layout, strings.ReplaceAll(clock, " ", "")); err == nil {
@@ -70,7 +70,7 @@ var (
 	weekday = regexp.MustCompile(`^(MON|TUE|WED|THU|FRI|SAT|SUN)[A-Z]*`)
 	ordinal = regexp.MustCompile(`(\d)(ST|ND|RD|TH)\b`)
 
-	// dateNormalizer leaves only spaces between a date's parts. British English abbreviates September with four letters.
+	// dateNormalizer replaces date separators with spaces. It also handles "Sept", the British abbreviation.
 	dateNormalizer = strings.NewReplacer("-", " ", "/", " ", ".", " ", ",", " ", "SEPTEMBER", "SEP", "SEPT", "SEP")
 
 	dateLayouts = []string{
@@ -80,8 +80,9 @@ var (
 	}
 )
 
-// parseDate accepts a date if all layouts that fit it give the same day. Other rows are no hint about the order, because a
-// spreadsheet converts only the cells that fit its locale, and an expiry that is too early can't be extended.
+// parseDate accepts a date only if every matching layout yields the same day. It doesn't infer the day/month order from
+// other rows, because spreadsheets convert only the cells that are valid in their locale. Guessing is also risky: an
+// expiry that was set too early can't be extended.
 func parseDate(text string) (time.Time, error) {
 	text = weekday.ReplaceAllString(text, "")
 	text = ordinal.ReplaceAllString(text, "$1")

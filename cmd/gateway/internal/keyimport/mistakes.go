@@ -2,7 +2,7 @@ package keyimport
 
 import "fmt"
 
-// Mistake is what is wrong with one line of the file.
+// Mistake describes an error on one line of the file.
 type Mistake struct {
 	Line int
 	Err  error
@@ -10,7 +10,7 @@ type Mistake struct {
 
 func (m Mistake) String() string { return fmt.Sprintf("line %d: %v", m.Line, m.Err) }
 
-// Mistakes is the error for a file that has to be corrected.
+// Mistakes is an error that lists the invalid lines of a file.
 type Mistakes []Mistake
 
 func (m Mistakes) Error() string {

@@ -9,11 +9,13 @@ import (
 	"unicode"
 )
 
-// leftoverEscape matches a permission that is still escaped after decoding, which no route would ask for. A database's shell
-// causes that by doubling the backslashes of stored JSON, and by writing its line breaks as \n. A name like App\Order is fine.
+// leftoverEscape matches a permission that is still escaped after decoding and so wouldn't match any route. Database
+// shells cause this by doubling the backslashes in stored JSON and printing line breaks as \n. Names like App\Order are
+// fine.
 var leftoverEscape = regexp.MustCompile(`\\[/\\]|\\u[[:xdigit:]]{4}|^\\n(\\t|\s)`)
 
-// parsePermissions reads a list with commas or spaces, which may be an array of PostgreSQL or JSON. It never returns nil.
+// parsePermissions parses a comma- or space-separated list, a PostgreSQL array or a JSON array. On success, the result
+// is never nil.
 func parsePermissions(text string) ([]string, error) {
 	permissions := []string{}
 	for _, item := range splitList(text) {
@@ -48,7 +50,7 @@ func splitList(text string) (items []string) {
 
 	items = arrayItem.FindAllString(text[1:len(text)-1], -1)
 	for i, item := range items {
-		if text[0] == '{' && strings.HasPrefix(item, `"`) { // PostgreSQL quotes an item with a backslash, and doubles that
+		if text[0] == '{' && strings.HasPrefix(item, `"`) { // PostgreSQL doubles backslashes and quotes the item
 			item = strings.ReplaceAll(item, `\\`, `\`)
 		}
 		items[i] = strings.ReplaceAll(item, `"`, "")

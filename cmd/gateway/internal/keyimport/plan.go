@@ -15,24 +15,24 @@ import (
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// Plan is what an import has to do.
+// Plan holds the changes that an import will make.
 type Plan struct {
 	client *manager.Client
 
 	ends, projects, adoptions, changes []step
 	unchanged                          int // number of keys that need no call
 
-	notes     map[note][]int // the lines that each note is about
-	notInFile []string       // a line about each live adopted key that the file doesn't have
+	notes     map[note][]int // line numbers that each note applies to
+	notInFile []string       // descriptions of the live adopted keys missing from the file
 }
 
-// step is one call, for a row of the file.
+// step is one registry call for a row of the file.
 type step struct {
 	*Row
 	projectID uuid.UUID
 }
 
-// planner has what is needed only while a plan is made.
+// planner holds the temporary state used to build a Plan.
 type planner struct {
 	Plan
 	registered *registryState
@@ -40,10 +40,10 @@ type planner struct {
 
 	byKey     map[string]step    // the first row with each key id
 	byName    map[string]*Row    // the first row with each folded name
-	byProject map[uuid.UUID]*Row // the first row of each project whose key hasn't ended
+	byProject map[uuid.UUID]*Row // each project's first row with a live key
 }
 
-// NewPlan reads the registry, and compares the rows with it. It changes nothing. Its error may be a [Mistakes].
+// NewPlan compares the rows with the registry without changing anything. The error may be of type [Mistakes].
 func NewPlan(ctx context.Context, client *manager.Client, file File) (*Plan, error) {
 	registered, err := readRegistryState(ctx, client)
 	if err != nil {
@@ -109,7 +109,7 @@ func (p *planner) projectOf(row *Row) (uuid.UUID, error) {
 	return p.registered.find(row.project)
 }
 
-// addKey decides what becomes of a row's key, which no other project has.
+// addKey decides what to do with a row's key. The key must not belong to another project.
 func (p *planner) addKey(s step) error {
 	project := p.registered.projects[s.projectID]
 	known := p.registered.keys[s.projectID][s.id]
@@ -140,7 +140,7 @@ func (p *planner) skip(n note, s step) {
 	p.unchanged++
 }
 
-// addLiveKey plans for a key that is to work. known is nil if it's new.
+// addLiveKey plans the adoption or update of a key that should be live. known is nil if the key is new.
 func (p *planner) addLiveKey(s step, known *manager.Key) {
 	if s.lacksZone {
 		p.note(inUTC, s)
@@ -166,7 +166,7 @@ func (p *planner) addLiveKey(s step, known *manager.Key) {
 	}
 }
 
-// addProject plans for the project of a key that is to work. known is nil if it's new.
+// addProject plans the creation of a live key's project, if necessary. known is nil if the project is new.
 func (p *planner) addProject(s step, known *manager.Project) error {
 	if first := p.byProject[s.projectID]; first != nil {
 		if first.plan != s.plan {
@@ -185,7 +185,7 @@ func (p *planner) addProject(s step, known *manager.Project) error {
 	return nil
 }
 
-// checkLimits names the first row of each project that would get too many keys.
+// checkLimits records a mistake for the first row that would put a project over a key limit.
 func (p *planner) checkLimits(mistakes *Mistakes) {
 	live := map[uuid.UUID]int{}
 	adopted := map[uuid.UUID]int{}

@@ -11,10 +11,10 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// maxFile is the size of the largest file, in bytes.
+// maxFile is the maximum file size in bytes.
 const maxFile = 64 << 20
 
-// The columns.
+// Column names.
 const (
 	projectColumn     = "project"
 	keyColumn         = "key"
@@ -29,13 +29,14 @@ const (
 
 var columns = []string{projectColumn, keyColumn, hashColumn, planColumn, labelColumn, roleColumn, permissionsColumn, expiryColumn, revokedColumn}
 
-// File is the content of a CSV file.
+// File is a parsed CSV file.
 type File struct {
 	Rows       []Row
 	titleLines []int // the lines above the header that were skipped
 }
 
-// Read parses a file. If its error is a [Mistakes], it returns the good rows too, so that all mistakes can be named at once.
+// Read parses a file. If the error is of type [Mistakes], Read still returns the valid rows so that the caller can
+// check them further and report all mistakes together.
 func Read(from io.Reader) (File, error) {
 	data, err := io.ReadAll(io.LimitReader(from, maxFile+1))
 	if err != nil {
@@ -72,7 +73,7 @@ func Read(from io.Reader) (File, error) {
 	return file, err
 }
 
-// parseHeader returns the name of each column. That is empty for the unused columns that spreadsheets save.
+// parseHeader returns the column names. Unused columns, which spreadsheets often export, have an empty name.
 func parseHeader(cells []string) ([]string, error) {
 	header := make([]string, len(cells))
 	for i, cell := range cells {
@@ -100,7 +101,7 @@ func parseHeader(cells []string) ([]string, error) {
 	return header, nil
 }
 
-// columnNamed returns the column that a cell of the header stands for, or "".
+// columnNamed returns the canonical column name for a header cell, or "" if it isn't recognized.
 func columnNamed(cell string) string {
 	folded := foldName(cell)
 	for _, name := range columns {
@@ -115,7 +116,8 @@ var separatorRemover = strings.NewReplacer("_", "", "-", "", " ", "")
 
 func foldName(name string) string { return separatorRemover.Replace(strings.ToLower(name)) }
 
-// unknownColumn refuses a column that can't be skipped, because it might say that a key is inactive.
+// unknownColumn returns the error for an unrecognized column. Ignoring the column would be unsafe because it might mark
+// keys as inactive.
 func unknownColumn(index int, name string) error {
 	which := fmt.Sprint("column ", index+1)
 	if len(name) < issuedkey.MinAdopted {
@@ -142,7 +144,8 @@ func parseRows(header []string, records []record) (rows []Row, err error) {
 	return rows, mistakes.orNil()
 }
 
-// nameCells refuses a row that doesn't fit the header, because its cells may have moved to other columns.
+// nameCells maps column names to a row's values. It rejects a row that doesn't line up with the header, since its cells
+// may have shifted into the wrong columns.
 func nameCells(header, values []string) (cells, error) {
 	named := cells{}
 	for i := range max(len(header), len(values)) {

@@ -11,17 +11,18 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// record is a line that isn't empty. Its cells are trimmed.
+// record is a non-empty line, split into trimmed cells.
 type record struct {
 	line  int
 	cells []string
 }
 
-// separatorHint matches the first line with which a file tells Excel its separator.
+// separatorHint matches a leading "sep=" line, which tells Excel which separator the file uses.
 var separatorHint = regexp.MustCompile(`^"?(?i:sep)=."?[,;\t]*\n`)
 
-// readRecords splits a file into cells. With tabs or bars, it may come from a database's shell, which treats a quote like any
-// other character. LazyQuotes of package csv isn't a way to read that, because it can swallow rows.
+// readRecords splits a file into cells. A tab- or pipe-separated file may come from a database shell, which treats
+// quotes as ordinary characters. The csv package's LazyQuotes option is unsuitable for such files because it can
+// swallow rows.
 func readRecords(text string) ([]record, error) {
 	text = separatorHint.ReplaceAllString(text, "\n")
 	separator := findSeparator(text)
@@ -32,7 +33,7 @@ func readRecords(text string) ([]record, error) {
 		return records, err
 	}
 
-	// Two stray quotes can be valid CSV by chance, with all rows between them in one cell.
+	// Two stray quotes can happen to form valid CSV, turning all the rows between them into one cell.
 	plain := splitPlainly(text, separator)
 	_, plainTable := cutTitles(plain)
 	_, csvTable := cutTitles(records)
@@ -53,7 +54,7 @@ func splitCSV(text, separator string) (records []record, err error) {
 	reader := csv.NewReader(strings.NewReader(text))
 	reader.FieldsPerRecord = -1
 	reader.Comma = rune(separator[0])
-	reader.TrimLeadingSpace = reader.Comma != '\t' // it would skip empty cells
+	reader.TrimLeadingSpace = reader.Comma != '\t' // with tabs, trimming would skip empty cells
 
 	for {
 		cells, err := reader.Read()

@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry"
 )
 
-// Row is one key of the file. It has only the key's hash.
+// Row describes one key in the file. It holds the key's hash, never the key itself.
 type Row struct {
 	line      int
 	project   string // a UUID or a name
@@ -37,10 +37,10 @@ func (r *Row) hasEnded(now time.Time) bool {
 	return r.revoked || (!r.adoption.ExpiresAt.IsZero() && !r.adoption.ExpiresAt.After(now))
 }
 
-// cells are those of one row, by the name of their column.
+// cells holds one row's values, keyed by column name.
 type cells map[string]string
 
-// get returns "" for a null, in the spellings of databases' exports.
+// get returns the value of a column, or "" for the null markers used in database exports.
 func (c cells) get(column string) string {
 	if c[column] == "NULL" || c[column] == `\N` {
 		return ""
@@ -59,7 +59,7 @@ func parseRow(c cells) (r Row, err error) {
 		return r, err
 	}
 
-	// A name decides its project's UUID, which must not depend on how a program has encoded the accents.
+	// Normalize the name so that the UUID derived from it doesn't depend on how accents are encoded.
 	r = Row{project: norm.NFC.String(c.get(projectColumn)), plan: c.get(planColumn), id: hash.ID()}
 	r.inner = slices.Collect(issuedkey.Readings([]byte(c.get(keyColumn))))[1:]
 
@@ -83,7 +83,7 @@ func parseRow(c cells) (r Row, err error) {
 			return r, err
 		}
 	}
-	body, _ := json.Marshal(r.adoption) // can't fail: parseExpiry has checked the year
+	body, _ := json.Marshal(r.adoption) // can't fail: parseExpiry validated the year
 	return r, registry.CheckAdoption(body)
 }
 
@@ -113,7 +113,7 @@ var (
 	saltedHash    = regexp.MustCompile(`^(\$(2[abxy]|argon2|scrypt|pbkdf2|apr1|[156y]\$)|(pbkdf2|bcrypt|argon2|scrypt|sha\d+)[\w:]*\$)`)
 )
 
-// checkKey refuses a key that the gateway would never look up. The registry can't do that, because it sees only the hash.
+// checkKey rejects a key that the gateway would never look up. The registry can't check this because it sees only the hash.
 func checkKey(key string) error {
 	switch issuedkey.FormOf([]byte(key)) {
 	case issuedkey.Issued:
@@ -133,7 +133,7 @@ func checkKey(key string) error {
 	return nil
 }
 
-// checkSecret refuses a row that has its key in a column that the registry would store.
+// checkSecret rejects a row whose key also appears in a column that the registry would store.
 func (c cells) checkSecret(hash issuedkey.Hash, inner []issuedkey.Hash) error {
 	key := c.get(keyColumn)
 	for _, column := range []string{projectColumn, planColumn, labelColumn, permissionsColumn} {
@@ -163,7 +163,8 @@ func asUUID(text string) (id uuid.UUID, isUUID bool) {
 	return id, uuid.Validate(text) == nil // Parse would ignore any two characters around a UUID
 }
 
-// adoption leaves out the columns that the file lacks, so that a key keeps what it has. An empty cell stands for the default.
+// adoption builds the adoption request for a row. Columns missing from the file are omitted so that an existing key
+// keeps its values. An empty cell selects the default.
 func (c cells) adoption(hash issuedkey.Hash) (a manager.Adoption, err error) {
 	a.SHA256 = hex.EncodeToString(hash[:])
 	if c.has(labelColumn) {

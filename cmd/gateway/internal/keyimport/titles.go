@@ -8,13 +8,13 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// This file finds the header below the titles that people give their spreadsheets.
+// This file locates the header row, skipping any spreadsheet titles above it.
 
-// firstSeparator matches up to the end of a header's first name.
+// firstSeparator matches a header's first column name and captures the separator after it.
 var firstSeparator = regexp.MustCompile(`\w[^,;\t|\n]*([,;\t|])`)
 
-// findSeparator returns the separator of the first line that names several columns, because a title may contain another one.
-// Without such a line, it returns the first separator of the file.
+// findSeparator returns the separator of the first line that contains at least two known column names, since a title
+// may contain a different separator. If there is no such line, it returns the first separator in the file.
 func findSeparator(text string) string {
 	const searchedBytes = 64 << 10 // a large file without a header should fail quickly
 
@@ -34,7 +34,7 @@ func firstSeparatorIn(text string) string {
 	return ","
 }
 
-// countColumns returns how many cells are the name of a known column.
+// countColumns returns the number of cells that contain a known column name.
 func countColumns(cells []string) (count int) {
 	for _, cell := range cells {
 		if columnNamed(input.Trim(cell)) != "" {
@@ -44,8 +44,8 @@ func countColumns(cells []string) (count int) {
 	return count
 }
 
-// cutTitles splits off the leading rows that have a single filled cell, if the next one looks like a header. Such a row can't
-// adopt or revoke a key, since that takes a project too.
+// cutTitles splits off leading rows with only one non-empty cell, provided the next row looks like a header. They are
+// safe to skip because adopting or revoking a key requires two cells: the key and its project.
 func cutTitles(records []record) (titles, table []record) {
 	header := slices.IndexFunc(records, record.hasSeveralValues)
 	if header < 0 || countColumns(records[header].cells) == 0 {

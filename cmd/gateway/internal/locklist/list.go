@@ -1,4 +1,4 @@
-// Package locklist is the logic of gateway locks: it shows a project's locks, once or continuously.
+// Package locklist implements "gateway locks", which shows a project's locks once or continuously.
 package locklist
 
 import (
@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// View says which locks to show, and how.
+// View specifies which locks to show and in what format.
 type View struct {
 	Prefix    string
 	OlderThan time.Duration
@@ -31,7 +31,7 @@ func (v View) Show(ctx context.Context, client *locks.Client, out io.Writer) err
 	return v.print(out, client.List(ctx, v.Prefix))
 }
 
-// print prints the locks that the view selects: first the held locks, then the marks of jobs' last successes.
+// print prints the locks that the view selects: held locks first, then the marks that record each job's last success.
 func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 	var held, marks []locks.Lock
 	for lock, err := range all {
@@ -39,7 +39,7 @@ func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 		case err != nil:
 			return err
 		case mark.Is(lock.Key):
-			if v.OlderThan == 0 { // OlderThan is for finding stuck work, and a mark stands for finished work
+			if v.OlderThan == 0 { // OlderThan looks for stuck work, but marks record finished work
 				marks = append(marks, lock)
 			}
 		case max(0, time.Since(lock.AcquiredAt)) >= v.OlderThan: // the gateway's clock may be ahead of this one
@@ -53,7 +53,7 @@ func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 	return printTable(out, held, marks)
 }
 
-// Summary says who holds a lock. For the mark of a job's last success, it says who did the job and when.
+// Summary describes who holds a lock. If the lock records a job's last success, it describes who ran the job and when.
 func Summary(lock locks.Lock) string {
 	if mark.Is(lock.Key) {
 		return "done by " + mark.By(lock.Holder) + " at " + humanize.Clock(lock.AcquiredAt)
@@ -79,14 +79,14 @@ func PrintJSON(out io.Writer, all ...locks.Lock) error {
 	return nil
 }
 
-// bySlot keeps the slots of a lock together, in the order of their numbers.
+// bySlot orders locks by base key, then by slot number.
 func bySlot(a, b locks.Lock) int {
 	aBase, aSlot := slots.Split(a.Key)
 	bBase, bSlot := slots.Split(b.Key)
 	return cmp.Or(cmp.Compare(aBase, bBase), cmp.Compare(aSlot, bSlot))
 }
 
-// PrintTable prints held locks in the table of gateway locks.
+// PrintTable prints held locks in the same table format as "gateway locks".
 func PrintTable(out io.Writer, held []locks.Lock) error { return printTable(out, held, nil) }
 
 func printTable(out io.Writer, held, marks []locks.Lock) error {

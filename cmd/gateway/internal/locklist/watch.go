@@ -17,19 +17,19 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// shortestPause is the time between two refreshes of the list, unless the quota requires a longer one.
+// shortestPause is the refresh interval, unless the quota requires a longer one.
 const shortestPause = 2 * time.Second
 
 const clearScreen = "\x1b[H\x1b[J"
 
-// Watch prints the locks again and again until ctx ends. It reports outages on stderr, and goes on.
-// It replaces the client's transport.
+// Watch prints the locks repeatedly until ctx is done. It reports outages on stderr and keeps going. It replaces the
+// client's transport.
 func (v View) Watch(ctx context.Context, client *locks.Client, out, stderr io.Writer) error {
 	p := &pacer{transport: client.HTTPClient.Transport, perMinute: int(time.Minute / shortestPause)}
 	client.HTTPClient.Transport = p
 
 	for shown := false; ctx.Err() == nil; p.pause(ctx) {
-		var page bytes.Buffer // the page is written in one piece, so that the screen doesn't flicker
+		var page bytes.Buffer // buffer the page to avoid flicker
 		if !v.JSON {
 			page.WriteString(clearScreen)
 		}
@@ -51,8 +51,8 @@ func (v View) Watch(ctx context.Context, client *locks.Client, out, stderr io.Wr
 	return nil
 }
 
-// isOutage reports whether an error is probably temporary. shown is true if a list has been printed before. That proves
-// the settings right, so every network error then counts as temporary.
+// isOutage reports whether err is probably temporary. shown indicates that a list has already been printed, in which
+// case the settings are known to work and any network error is considered temporary.
 func isOutage(err error, shown bool) bool {
 	if e, ok := errors.AsType[*locks.Error](err); ok {
 		return e.Status >= 500 || e.Status == http.StatusTooManyRequests
@@ -63,7 +63,7 @@ func isOutage(err error, shown bool) bool {
 	return shown || cannotConnect
 }
 
-// pacer keeps the requests for lists within a tenth of the project's quota. The project's workers need the rest.
+// pacer limits list requests to a tenth of the project's quota, leaving the rest for the project's workers.
 type pacer struct {
 	transport http.RoundTripper
 	perMinute int // number of requests that may be sent per minute
@@ -84,7 +84,7 @@ func (p *pacer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// pace yields the locks of a list, and sleeps for a minute whenever its pages have used up the requests of one minute.
+// pace yields the locks from all, sleeping for a minute whenever paging uses up the per-minute request budget.
 func (p *pacer) pace(ctx context.Context, all iter.Seq2[locks.Lock, error]) iter.Seq2[locks.Lock, error] {
 	return func(yield func(locks.Lock, error) bool) {
 		earlier := 0 // number of requests sent in earlier minutes

@@ -10,20 +10,20 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// maxSample is the number of different events that Copies remembers. A larger sample would miss the processor's cache.
+// maxSample is the number of distinct events that Copies remembers. A larger sample wouldn't fit in the CPU cache.
 const maxSample = 1 << 14
 
-// Copies finds events that occur more than once, as in files that overlap. Its zero value is ready for use.
+// Copies detects duplicate events, such as those from overlapping files. The zero value is ready to use.
 //
-// Beyond maxSample events, it keeps a sample: those whose hash ends in enough zero bits. A copy has the hash of its
-// original, so both are in the sample or neither is, however far apart they are.
+// After maxSample events, it samples only those whose hash has enough trailing zero bits. A duplicate has the same hash
+// as the original, so either both are sampled or neither is, however far apart they are.
 type Copies struct {
-	sample   map[uint64]int64 // number of copies, by the event's hash
-	zeroBits int              // the sample has one in 2^zeroBits events
+	sample   map[uint64]int64 // duplicate counts by event hash
+	zeroBits int              // one in 2^zeroBits events is sampled
 	buffer   []byte
 }
 
-// Add notes an event. It doesn't keep it.
+// Add records an event. It doesn't retain e.
 func (c *Copies) Add(e *audit.Event) {
 	hash := c.hash(e)
 	if !c.isSampled(hash) {
@@ -54,8 +54,9 @@ func (c *Copies) Count() (copies int64, isEstimate bool) {
 	return copies << c.zeroBits, c.zeroBits > 0
 }
 
-// hash identifies an event, also after a shipper has rewritten its line. An id isn't enough: retries can share one, and
-// a response that broke off has two events. It has no seed, so that the same input always gives the same warning.
+// hash identifies an event even if a log shipper has rewritten its line. The request ID isn't enough: retries can share
+// one, and an aborted response produces two events. The hash is unseeded so that the same input always produces the
+// same warning.
 func (c *Copies) hash(e *audit.Event) uint64 {
 	b := binary.BigEndian.AppendUint64(c.buffer[:0], math.Float64bits(e.DurationMS))
 	b = binary.AppendVarint(b, e.Time.UnixNano())
@@ -66,6 +67,6 @@ func (c *Copies) hash(e *audit.Event) uint64 {
 
 	c.buffer = b
 
-	// Processors compute these two checksums several times as fast as a CRC-64. The table is built only once.
+	// These two checksums are several times faster than one CRC-64. MakeTable builds the table only once.
 	return uint64(crc32.ChecksumIEEE(b))<<32 | uint64(crc32.Checksum(b, crc32.MakeTable(crc32.Castagnoli)))
 }

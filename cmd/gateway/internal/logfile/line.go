@@ -18,7 +18,7 @@ func parse(line []byte) (*audit.Entry, Flaw) {
 		return nil, mixedWithGzip
 	}
 
-	// This is a shortcut for nearly all events. With the opening quote, the search for msg would stop at every member.
+	// Fast path for nearly all events. The search for msg omits the opening quote, which would make it stop at every field.
 	mayWrapText := bytes.Contains(object, []byte(`{\"`))
 	mayBeServiceLog := bytes.Contains(object, []byte(`msg"`))
 	if !mayWrapText && !mayBeServiceLog {
@@ -32,7 +32,7 @@ func parse(line []byte) (*audit.Entry, Flaw) {
 		return nil, flawOfText(line)
 	}
 
-	// A wrapper may have a parsed copy of the event's members too, but with the shipper's own time.
+	// Prefer the wrapped event. The wrapper may repeat the event's fields, but with the shipper's own timestamp.
 	wrapped, inner := members.wrapped()
 	if wrapped == nil {
 		return members.event(object)
@@ -52,7 +52,7 @@ func parse(line []byte) (*audit.Entry, Flaw) {
 // labels matches the labels that Loki's logcli prints before a line, like {app="gateway", pod="a"}. They may be empty.
 var labels = regexp.MustCompile(`^\{(?:[\w.]+="(?:[^"\\]|\\.)*",? ?)*\}`)
 
-// cutObject splits a line before its JSON object, and drops what follows that. The object is nil if there are no braces.
+// cutObject splits a line into a prefix and a JSON object, dropping any trailing text. The object is nil if there are no braces.
 func cutObject(line []byte) (prefix, object []byte) {
 	start := bytes.IndexByte(line, '{')
 	if start >= 0 && !bytes.HasPrefix(line[start:], []byte(`{"`)) {
@@ -67,7 +67,7 @@ func cutObject(line []byte) (prefix, object []byte) {
 	return line[:start], line[start : end+1]
 }
 
-// decode returns the event that an object is, or else the name of a field that is missing or unreadable.
+// decode parses object as an event. On failure, it returns the name of the missing or unreadable field.
 func decode(object []byte) (e *audit.Entry, badField string) {
 	e, err := audit.ParseEntry(object)
 	if wrongType, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
@@ -75,7 +75,7 @@ func decode(object []byte) (e *audit.Entry, badField string) {
 	}
 
 	switch {
-	case err != nil, e.Time.IsZero(): // the errors of a time have no type that names the field
+	case err != nil, e.Time.IsZero(): // time parsing errors don't identify the field
 		return nil, "time"
 	case e.Summary != "", e.Begins != "":
 		return e, ""
@@ -87,7 +87,7 @@ func decode(object []byte) (e *audit.Entry, badField string) {
 	return e, ""
 }
 
-// members are those of a JSON object.
+// members holds the fields of a JSON object.
 type members map[string]json.RawMessage
 
 // membersOf returns nil unless the whole text is one JSON object.
@@ -100,11 +100,11 @@ func membersOf(text []byte) (m members) {
 
 func (m members) has(name string) bool { return m[name] != nil }
 
-// isServiceLog reports whether the object is a line of the service log, which can have an operation too. A level alone
-// doesn't show that, because shippers add one to events.
+// isServiceLog reports whether the object comes from the service log, whose lines may also have an operation field.
+// Checking for level isn't enough because shippers add that field to events.
 func (m members) isServiceLog() bool { return m.has("level") && m.has("msg") }
 
-// event returns the event that the object with these members is, or its flaw.
+// event decodes object as an event or returns its flaw. m must hold the fields of object.
 func (m members) event(object []byte) (*audit.Entry, Flaw) {
 	if m.isServiceLog() {
 		return nil, noFlaw
@@ -122,7 +122,8 @@ func (m members) event(object []byte) (*audit.Entry, Flaw) {
 	return nil, missing(badField)
 }
 
-// looksLikeEvent reports whether the members are an event's. The logs of other programs often have one of these names.
+// looksLikeEvent reports whether the fields suggest an audit event. A single matching field name isn't enough because
+// other programs' logs often use the same names.
 func (m members) looksLikeEvent() bool {
 	hasID := m.has("request_id") || m.has("summary")
 	isForwarded := string(m["operation"]) == `"`+audit.Forward+`"`
@@ -130,11 +131,11 @@ func (m members) looksLikeEvent() bool {
 	return isForwarded || (hasID && hasSecondSign)
 }
 
-// wrapperMembers are where Docker, Fluent Bit, CloudWatch, the journal and Loki put a program's line.
+// wrapperMembers lists the fields in which Docker, Fluent Bit, CloudWatch, journald and Loki store the original line.
 var wrapperMembers = []string{"log", "message", "MESSAGE", "line"}
 
-// wrapped returns the object that a wrapper has as the whole value of a member, as text or as JSON. It returns nil if
-// there is none.
+// wrapped returns the JSON object stored in one of the wrapperMembers, either nested or encoded as a string. The object
+// must be the field's entire value. wrapped returns nil if there is none.
 func (m members) wrapped() (object []byte, inner members) {
 	if m.isServiceLog() {
 		return nil, nil

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Receipt names a change that the registry has confirmed.
+// Receipt identifies a change that the registry confirmed.
 type Receipt struct {
 	Number int64     `json:"number"`
 	Time   time.Time `json:"time"`
 }
 
-// Accept accepts the loss of the confirmed changes that the registry lacks, and returns their receipts.
+// Accept acknowledges the loss of any confirmed changes that are missing from the registry and returns their receipts.
 func (c *Client) Accept(ctx context.Context) ([]Receipt, error) {
 	var response struct {
 		Accepted []Receipt `json:"accepted"`

@@ -1,7 +1,7 @@
-// Package manager makes the calls below /registry for the commands that manage customers.
+// Package manager is the /registry API client used by the commands that manage customers.
 //
-// A gateway without GATEWAY_REGISTRY forwards such a call to its API, which may respond with anything. So a response
-// counts as a success only if it's the project or key that was asked for.
+// A gateway without GATEWAY_REGISTRY forwards these calls to its upstream, which could return anything. A response
+// therefore counts as a success only if it contains the requested project or key.
 package manager
 
 import (
@@ -26,10 +26,10 @@ import (
 
 const (
 	responseTimeout = 30 * time.Second // time limit for one attempt
-	maxResponse     = 16 << 20         // bytes; a page has 1,000 entries of about 4 KiB at most
+	maxResponse     = 16 << 20         // bytes; a page holds 1,000 entries of up to about 4 KiB each
 )
 
-// CallsAtOnce is how many concurrent calls a Client keeps connections for.
+// CallsAtOnce is the number of concurrent calls that a Client's connection pool is sized for.
 const CallsAtOnce = 8
 
 var (
@@ -37,14 +37,14 @@ var (
 	ErrNoRegistry = errors.New("the response isn't from a registry: check that LOCKS_URL is a gateway's public address, " +
 		"that every gateway has GATEWAY_REGISTRY, and that the balancer lets you reach /registry")
 
-	// ErrUnknownOutcome is part of the error of a change that may have been applied.
+	// ErrUnknownOutcome is wrapped in the returned error when a change may have been applied despite the failure.
 	ErrUnknownOutcome = errors.New("the change may have been applied")
 )
 
-// IsNotManager reports whether a registry rejected the key because it isn't a manager's.
+// IsNotManager reports whether the registry rejected the key because it isn't a manager key.
 //
-// A route's refusal has the same status and code, so only the message tells them apart. Every release with a registry
-// names this setting in it.
+// A rejection by a route has the same status and code, so only the message tells them apart. The registry's message
+// mentions GATEWAY_REGISTRY_MANAGERS in every release.
 func IsNotManager(err error) bool {
 	response, ok := errors.AsType[*locks.Error](err)
 	return ok && response.Status == http.StatusForbidden && strings.Contains(response.Message, "GATEWAY_REGISTRY_MANAGERS")
@@ -56,7 +56,7 @@ type Client struct {
 	http      http.Client
 }
 
-// New returns a client with a manager's key. Its errors quote neither argument, because they may have been swapped.
+// New returns a client that authenticates with a manager key. Errors don't quote either argument, in case the user swapped them.
 func New(gatewayURL, key string) (*Client, error) {
 	u, err := url.Parse(gatewayURL)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
@@ -78,15 +78,15 @@ func New(gatewayURL, key string) (*Client, error) {
 	return c, nil
 }
 
-// call is one call of the registry.
+// call describes one request to the registry.
 type call struct {
 	method, path string
-	body         any         // sent as JSON, unless it's nil
-	result       any         // gets the decoded response
+	body         any         // sent as JSON if non-nil
+	result       any         // receives the decoded response
 	isExpected   func() bool // reports whether result is what the registry would have sent
 }
 
-// do makes a call. It repeats a change once if its outcome is unknown, unless that could issue a second key.
+// do performs a call. If the outcome of a change is unknown, it retries once, unless a retry could issue a second key.
 func (c *Client) do(ctx context.Context, r call) error {
 	_, isAdoption := r.body.(Adoption)
 	isRepeatable := r.method != http.MethodPost || isAdoption
@@ -96,7 +96,7 @@ func (c *Client) do(ctx context.Context, r call) error {
 		return err
 	}
 
-	// A second failure doesn't tell what the first attempt did.
+	// If the retry fails, the outcome of the first attempt is still unknown.
 	if c.attempt(ctx, r) != nil {
 		return err
 	}
@@ -150,10 +150,10 @@ func (c *Client) newRequest(ctx context.Context, r call) (*http.Request, error) 
 	return request, nil
 }
 
-// refusal returns the error for a response that isn't a success.
+// refusal converts an unsuccessful response to an error.
 func (r call) refusal(response *http.Response, body []byte) error {
 	var decoded struct{ Error, Code, Outcome string }
-	_ = json.Unmarshal(body, &decoded) // the response of a balancer or an API may not be JSON
+	_ = json.Unmarshal(body, &decoded) // a load balancer or upstream may not respond with JSON
 
 	status := response.StatusCode
 	err := &locks.Error{
@@ -161,7 +161,7 @@ func (r call) refusal(response *http.Response, body []byte) error {
 		RequestID: response.Header.Get("X-Volcano-Request-Id"),
 	}
 
-	// The registry always has the list of projects, and never needs the upstream.
+	// A real registry never returns 404 for the project list and never contacts the upstream.
 	isListMissing := status == http.StatusNotFound && strings.HasPrefix(r.path, "/projects?")
 	switch {
 	case isListMissing || decoded.Code == middleware.CodeUpstream || decoded.Code == middleware.CodeUpstreamTimeout:
@@ -174,7 +174,7 @@ func (r call) refusal(response *http.Response, body []byte) error {
 	return err
 }
 
-// withUnknownOutcome adds ErrUnknownOutcome to the error of a change.
+// withUnknownOutcome adds ErrUnknownOutcome to err unless the call is read-only.
 func (r call) withUnknownOutcome(err error) error {
 	if r.method == http.MethodGet {
 		return err

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 )
 
-// Grant is what a new key allows.
+// Grant describes what a new key is allowed to do.
 type Grant struct {
 	Label       string    `json:"label,omitempty"`
 	Role        auth.Kind `json:"role"`
@@ -34,7 +34,7 @@ type Key struct {
 	Secret   string    `json:"key"` // the key itself; only [Client.Issue] returns it
 	Warnings []string  `json:"warnings"`
 
-	Members Members `json:"-"` // the whole object
+	Members Members `json:"-"` // all raw JSON fields
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -45,7 +45,7 @@ func (k *Key) UnmarshalJSON(data []byte) error {
 
 func (k *Key) isValid() bool { return k.Project != uuid.Nil && k.ID != "" }
 
-// IsAdopted reports whether the key was made elsewhere, and registered by its hash.
+// IsAdopted reports whether the key was created elsewhere and registered by its hash.
 func (k *Key) IsAdopted() bool { return k.LastFour == issuedkey.AdoptedMark }
 
 // IsLive reports whether the key is neither revoked nor expired.
@@ -53,7 +53,8 @@ func (k *Key) IsLive(now time.Time) bool {
 	return !k.Revoked && !auth.Principal{ExpiresAt: k.ExpiresAt}.Expired(now)
 }
 
-// Adoption is a key that a customer already has. Fields with the zero value aren't sent, so a known key keeps its own.
+// Adoption is a request to register a key that a customer already has. Zero-valued fields aren't sent, so a previously
+// adopted key keeps its current values for them.
 type Adoption struct {
 	SHA256      string    `json:"sha256"`
 	Label       *string   `json:"label,omitzero"`
@@ -62,7 +63,7 @@ type Adoption struct {
 	ExpiresAt   time.Time `json:"expires_at,omitzero"`
 }
 
-// Adopt adopts the key with an id, or changes it.
+// Adopt adopts the key with the given ID, or updates it if it's already adopted.
 func (c *Client) Adopt(ctx context.Context, project uuid.UUID, id string, adoption Adoption) (k Key, err error) {
 	err = c.do(ctx, call{http.MethodPost, projectPath(project) + "/keys", adoption, &k, func() bool { return k.Project == project && k.ID == id }})
 	return k, err
@@ -77,7 +78,7 @@ func (c *Client) Issue(ctx context.Context, project uuid.UUID, grant Grant) (Key
 	return k, err
 }
 
-// Revoke revokes a key for good. If signed is true, the id is that of a signed key, which the registry doesn't know.
+// Revoke permanently revokes a key. If signed is true, id refers to a signed key, which the registry has no record of.
 func (c *Client) Revoke(ctx context.Context, project uuid.UUID, id string, signed bool) (k Key, err error) {
 	path, err := keyPath(project, id)
 	if err != nil {
@@ -91,7 +92,7 @@ func (c *Client) Revoke(ctx context.Context, project uuid.UUID, id string, signe
 	return k, err
 }
 
-// Expire lets an issued key expire at a time, unless it ends sooner anyway.
+// Expire sets an issued key to expire at the given time, unless it's revoked or already expires sooner.
 func (c *Client) Expire(ctx context.Context, project uuid.UUID, id string, at time.Time) (k Key, err error) {
 	path, err := keyPath(project, id)
 	if err != nil {
@@ -105,8 +106,8 @@ func (c *Client) Expire(ctx context.Context, project uuid.UUID, id string, at ti
 	return k, err
 }
 
-// keyPath returns the path of a key. It refuses an id like "..", which a balancer may resolve to the path of the
-// project, so that the call would remove that.
+// keyPath returns a key's URL path. It rejects IDs like "..", which a load balancer may resolve to the project's path.
+// Revoking such a key would then remove the project.
 func keyPath(project uuid.UUID, id string) (string, error) {
 	if slices.Contains(strings.Split(id, "/"), "..") || id == "." {
 		return "", errors.New("this key id can't be part of a URL; add it to revoked_keys in the policy file")

@@ -20,10 +20,10 @@ type Change struct {
 	Time    time.Time `json:"time"`
 	By      string    `json:"by"`
 	Project uuid.UUID `json:"project_id"`
-	KeyID   string    `json:"key_id"` // empty for a change of the project itself
+	KeyID   string    `json:"key_id"` // empty for a change to the project itself
 	State   Members   `json:"state"`
 
-	Members Members `json:"-"` // the whole object
+	Members Members `json:"-"` // all raw JSON fields
 }
 
 // UnmarshalJSON implements json.Unmarshaler.
@@ -44,7 +44,7 @@ func (c *Client) Keys(ctx context.Context, project uuid.UUID, visit func([]Key) 
 	return pages(ctx, c, projectPath(project)+"/keys", url.Values{}, visit)
 }
 
-// Changes calls visit with each page of a project's changes, the oldest first. uuid.Nil stands for all projects.
+// Changes calls visit with each page of a project's changes, oldest first. Pass uuid.Nil for all projects.
 func (c *Client) Changes(ctx context.Context, project uuid.UUID, visit func([]Change) error) error {
 	query := url.Values{}
 	if project != uuid.Nil {
@@ -53,7 +53,7 @@ func (c *Client) Changes(ctx context.Context, project uuid.UUID, visit func([]Ch
 	return pages(ctx, c, "/changes", query, visit)
 }
 
-// States is like Changes for all projects, but calls one of two functions with the state that each change has left.
+// States iterates over the changes to all projects, oldest first, and passes each resulting state to the project or key callback.
 func (c *Client) States(ctx context.Context, project func(*Project), key func(*Key)) error {
 	return pages(ctx, c, "/changes", url.Values{}, func(page []state) error {
 		for _, s := range page {
@@ -67,7 +67,7 @@ func (c *Client) States(ctx context.Context, project func(*Project), key func(*K
 	})
 }
 
-// state is what a change has left: either a project or a key.
+// state is the result of a change: either a project or a key.
 type state struct {
 	project *Project
 	key     *Key
@@ -93,7 +93,7 @@ func (s *state) isValid() bool {
 	return (s.key != nil && s.key.isValid()) || (s.project != nil && s.project.isValid())
 }
 
-// entry is a pointer to an entry of a list.
+// entry is the type constraint for pointers to list entries.
 type entry[T any] interface {
 	*T
 	isValid() bool
@@ -117,8 +117,8 @@ func pages[T any, P entry[T]](ctx context.Context, c *Client, list string, query
 	}
 }
 
-// page returns one page of a list, and the cursor of the next one. The last part of a list's path is also the name of
-// the member with its entries.
+// page returns one page of a list and the cursor for the next page. The entries are in the JSON field named after the
+// last segment of the list's path.
 func page[T any, P entry[T]](ctx context.Context, c *Client, list string, query url.Values) (entries []T, next string, err error) {
 	var members Members
 	err = c.do(ctx, call{http.MethodGet, list + "?" + query.Encode(), nil, &members, func() bool {

@@ -15,15 +15,15 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// NoWaitGiven is the value of Options.Wait if --wait isn't given. The wait then has no limit, or is a third of
-// Options.Every if that is set.
+// NoWaitGiven is the value of Options.Wait when --wait is omitted. The wait is then a third of Options.Every if that is
+// set, and unlimited otherwise.
 const NoWaitGiven time.Duration = math.MaxInt64
 
-// Options say what to run, and under which lock. The flags of gateway run explain them.
+// Options specifies what to run and under which lock. See the "gateway run" flags for details.
 type Options struct {
 	Supervisor int // process id of gateway run
 	Name       string
-	Arguments  []string // the arguments of gateway run in front of the command, for messages
+	Arguments  []string // gateway run's own arguments, which precede the command; used in messages
 	Command    []string
 	Environ    map[string]string // the command's environment
 
@@ -35,9 +35,9 @@ type Options struct {
 	Holder                          string
 }
 
-// DefaultTTL returns the TTL to use if --ttl isn't given. For a scheduled job, it's short enough that a dead worker's
-// lease expires while another worker still waits to take over, but at least three grace periods. The client packages
-// shorten their default in the same way.
+// DefaultTTL returns the TTL to use when --ttl is omitted. For a scheduled job, the TTL is short enough that a dead
+// worker's lease expires while another worker is still waiting to take over, but never less than three grace periods.
+// The client packages shorten their default in the same way.
 func (o Options) DefaultTTL() time.Duration {
 	const usual = 30 * time.Second
 	if o.Every == 0 {
@@ -53,15 +53,15 @@ func (o Options) DefaultGrace() time.Duration { return min(10*time.Second, o.TTL
 
 // survivableOutage returns how long the command keeps running in an outage that begins just as a renewal is due.
 func (o Options) survivableOutage() time.Duration {
-	const margin = time.Second // how much earlier a lease ends in the client than at the gateway
+	const margin = time.Second // the client treats a lease as expired this much earlier than the gateway does
 
 	latestRenewal := min(o.TTL/3, time.Minute) * 11 / 10 // the client adds up to 10% of jitter
 	return (o.TTL - latestRenewal - margin - o.Grace).Truncate(100 * time.Millisecond)
 }
 
-// CorrectOverdue adds Every to an Overdue that is shorter than Every, and returns a warning if it did. Overdue counts
-// from the last success, so such a value would make the job overdue before each scheduled run. The user must have meant
-// the time after a missed run.
+// CorrectOverdue adds Every to Overdue and returns a warning if Overdue is set but shorter than Every. Overdue is
+// measured from the last success, so such a value would make the job overdue before every scheduled run. The user must
+// have meant the time since a missed run.
 func (o *Options) CorrectOverdue() (warning string) {
 	if o.Overdue == 0 || o.Overdue >= o.Every {
 		return ""
@@ -114,7 +114,7 @@ func CheckSlots(name string, count int) error {
 	return nil
 }
 
-// checkJob returns an error if --once, --every or --overdue is invalid, or doesn't fit the other options.
+// checkJob returns an error if --once, --every or --overdue is invalid or conflicts with another option.
 func (o Options) checkJob() error {
 	name := "--once"
 	if o.Every != 0 {
@@ -142,13 +142,13 @@ func (o Options) checkJob() error {
 	return nil
 }
 
-// isJob reports whether this is a job, which means that a success keeps other machines from running the command.
+// isJob reports whether the command is a job, meaning that other machines skip it once it has succeeded.
 func (o Options) isJob() bool { return o.Once != 0 || o.Every != 0 }
 
 // isWatched reports whether this run asks the gateway to watch the job.
 func (o Options) isWatched() bool { return o.Every != 0 || o.Overdue != 0 }
 
-// holderName returns the name that others see while the command runs.
+// holderName returns the lock holder name that other clients see while the command runs.
 func (o Options) holderName() string {
 	if o.Holder != "" {
 		return o.Holder

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/shell"
 )
 
-// builtIns are the commands that only prepare a shell for the next command, with the shell that has each.
+// builtIns maps each built-in that only changes the shell's state to a shell that provides it.
 var builtIns = map[string]string{
 	"cd": "sh", "umask": "sh", "ulimit": "sh", "export": "sh", "unset": "sh", "set": "sh", ".": "sh",
 	"source": "bash", "pushd": "bash",
@@ -20,7 +20,7 @@ var builtIns = map[string]string{
 
 var assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
 
-// checkCommand returns why the command can't be started, and the exit code. The code is 0 if nothing is wrong.
+// checkCommand returns a message and exit code if the command can't be started. Otherwise the code is 0.
 func (o Options) checkCommand() (text string, code int) {
 	name := o.Command[0]
 	_, err := exec.LookPath(name)
@@ -46,14 +46,14 @@ func (o Options) checkCommand() (text string, code int) {
 	return explain(err, name)
 }
 
-// commandWarning returns a warning if the command only checks a condition, as many lines of a crontab do first. In
-// `gateway run job -- test -x job && job`, every machine runs the job without the lock. A test alone may be meant, so
-// it isn't refused.
+// commandWarning returns a warning if the command only tests a condition, which is how many crontab lines start. With
+// `gateway run job -- test -x job && job`, every machine runs the job without the lock. This isn't an error because the
+// user may really want to run only the test.
 func (o Options) commandWarning() string {
 	start := o.Command[0]
 	name := strings.TrimPrefix(strings.TrimPrefix(start, "/usr/bin/"), "/bin/") // ./test is the user's own program
 
-	// The arguments are left out, because they may be secrets.
+	// Omit the arguments, which may contain secrets.
 	var line string
 	switch {
 	case name == "test", name == "which":
@@ -68,15 +68,16 @@ func (o Options) commandWarning() string {
 	return "only " + start + " runs under the lock. What follows && or || runs without it, on every machine. " + o.shellHint("sh", line+" && COMMAND")
 }
 
-// isMissing reports whether a search for a program has found no file.
+// isMissing reports whether err means that the program wasn't found.
 func isMissing(err error) bool {
 	return errors.Is(err, exec.ErrNotFound) || errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ENAMETOOLONG)
 }
 
-// isNoOpBuiltIn reports whether the command would succeed without any effect. macOS and Red Hat have programs for
-// some built-ins. After `gateway run job -- cd /app && ./job`, every machine would then run ./job without the lock.
+// isNoOpBuiltIn reports whether the command would succeed without having any effect. macOS and Red Hat ship some shell
+// built-ins as executables, so with `gateway run job -- cd /app && ./job`, every machine would run ./job without the
+// lock.
 //
-// Other such programs stay allowed, because they can do something: command, read, or ulimit -n, which prints a limit.
+// Built-ins that can be useful on their own are still allowed, such as command, read, or ulimit -n, which prints a limit.
 func isNoOpBuiltIn(command []string) bool {
 	switch command[0] {
 	case "cd":
@@ -87,13 +88,14 @@ func isNoOpBuiltIn(command []string) bool {
 	return false
 }
 
-// builtInExample returns a line that starts with a built-in. A shell has usually kept the rest of the line for itself.
+// builtInExample returns an example shell line that starts with the given built-in. The rest is a placeholder because
+// the calling shell has usually consumed that part of the original line.
 func builtInExample(command []string) string {
 	if command[0] == "export" { // its values may be secrets
 		return "export ... && COMMAND"
 	}
 
-	// Without a shell, as under systemd, the operator is an argument.
+	// Without a shell, as under systemd, && and ; arrive as ordinary arguments.
 	if end := slices.IndexFunc(command, func(arg string) bool { return arg == "&&" || arg == ";" }); end >= 0 {
 		command = command[:end]
 	}
@@ -105,7 +107,7 @@ func (o Options) shellHint(program, line string) string {
 	return fmt.Sprintf("To run a whole line under the lock, write:\n  gateway run %s -- %s -c %s", quote(o.Arguments...), program, quote(line))
 }
 
-// quote joins words so that a shell reads them unchanged.
+// quote shell-quotes the words and joins them with spaces.
 func quote(words ...string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// conflicts names the locks that have different leases in the two stores.
+// conflicts lists the locks that have different leases in the two stores.
 func conflicts(source, target content) (found []string) {
 	for id, lease := range source.Leases {
 		other := target.Leases[id]
@@ -20,8 +20,8 @@ func conflicts(source, target content) (found []string) {
 	return found
 }
 
-// outdated names the locks that only the source holds, in projects for which the target has granted newer leases. After
-// an earlier copy, their holders may have released them in the target.
+// outdated lists the locks that are held only in the source and whose project has been granted newer leases in the
+// target. Their holders may have released them in the target after an earlier copy.
 func outdated(source, target content) (found []string) {
 	for id := range source.Leases {
 		if _, held := target.Leases[id]; !held && target.Fences[id.Project] > source.Fences[id.Project] {
@@ -31,8 +31,8 @@ func outdated(source, target content) (found []string) {
 	return found
 }
 
-// onlyInTarget names the locks that only the target holds. After an earlier copy in the other direction, they may
-// have been released in the source.
+// onlyInTarget lists the locks that are held only in the target. They may have been released in the source after an
+// earlier copy in the other direction.
 func onlyInTarget(source, target content) (found []string) {
 	for id, lease := range target.Leases {
 		if _, held := source.Leases[id]; !held {
@@ -42,7 +42,8 @@ func onlyInTarget(source, target content) (found []string) {
 	return found
 }
 
-// missing names the counters and leases that are in want, but not in got. got may have a higher counter or a later expiry.
+// missing lists the counters and leases that are in want but not in got. A higher counter or later expiry in got counts
+// as a match.
 func missing(want, got content) (found []string) {
 	for project, last := range want.Fences {
 		if got.Fences[project] < last {

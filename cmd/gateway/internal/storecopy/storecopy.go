@@ -1,9 +1,9 @@
-// Package storecopy copies leases and fencing counters from one store to another, for gateway store copy.
-// Both stores' contents have to fit into memory.
+// Package storecopy copies leases and fencing counters from one store to another for "gateway store copy". The contents
+// of both stores must fit in memory.
 //
-// Nothing is copied if the target has a different lease for one of the locks, if its clock is over half a second ahead, or
-// if a record is damaged. The command fails if the source's leases change meanwhile, or if its usage, jobs or keys can't be
-// read. In other doubtful cases, it warns.
+// Nothing is copied if the target has a different lease for one of the locks, the target's clock is more than half a
+// second ahead, or a record is corrupt. The command fails if the source's leases change during the copy or if its
+// usage, jobs or keys can't be read. Other suspicious conditions only cause a warning.
 package storecopy
 
 import (
@@ -30,16 +30,16 @@ type Store interface {
 	store.Copier
 }
 
-// Totals are the numbers of records that were copied and verified.
+// Totals counts the records that were copied and verified.
 type Totals struct{ Leases, Projects int }
 
-// partSize is the number of records in one import.
+// partSize is the number of records per Import call.
 const partSize = 1000
 
-// Copy copies everything, and then reads both stores again to verify it. If the target has a different lease for
-// one of the locks, Copy copies nothing. It writes a line about each step to progress.
+// Copy copies all leases and fencing counters, then rereads both stores to verify the result. It copies nothing if the
+// target has a different lease for any of the locks. It reports each step to progress.
 func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, error) {
-	if err := to.Ping(ctx); err != nil { // the source isn't pinged: it may be full or evict keys, and can still be copied
+	if err := to.Ping(ctx); err != nil { // don't ping the source: it can be copied even if it's full or evicts keys
 		return Totals{}, fmt.Errorf("the target isn't ready: %w", err)
 	}
 
@@ -80,7 +80,7 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 	return Totals{Leases: len(source.Leases), Projects: len(source.Fences)}, verify(ctx, from, to, source)
 }
 
-// checkClocks returns an error if the target would end leases before their holders expect it.
+// checkClocks returns an error if the target would expire leases earlier than their holders expect.
 func checkClocks(ctx context.Context, from, to Store) error {
 	targetTime, _, err := clock(ctx, to) // read the target first, so that a slow reply can't make it seem ahead
 	if err != nil {
@@ -98,13 +98,13 @@ func checkClocks(ctx context.Context, from, to Store) error {
 	return nil
 }
 
-// inspector is a store that has a read-only way to get its time. In such a store, Decide always writes, so it would
-// fail on a standby.
+// inspector is a store that can report its time without writing. Such a store's Decide method always writes, so it
+// would fail on a standby.
 type inspector interface {
 	Inspect(ctx context.Context) (now time.Time, standby bool, err error)
 }
 
-// clock returns the time of a store. It also works if the store is read-only.
+// clock returns a store's current time, even if the store is read-only.
 func clock(ctx context.Context, s Store) (now time.Time, standby bool, err error) {
 	if i, ok := store.As[inspector](s); ok {
 		return i.Inspect(ctx)
@@ -120,13 +120,13 @@ type content struct {
 	standby bool
 }
 
-// read returns the content of a store.
+// read takes a snapshot of a store.
 func read(ctx context.Context, s Store) (c content, err error) {
 	if c.Snapshot, err = s.Export(ctx); err != nil {
 		return c, err
 	}
 
-	for id, lease := range c.Leases { // raise the counters to the leases' tokens, in case the store has lost one
+	for id, lease := range c.Leases { // if the store lost a counter, recover it from the leases' tokens
 		c.Fences[id.Project] = max(c.Fences[id.Project], lease.FencingToken)
 	}
 
@@ -144,7 +144,7 @@ func readBoth(ctx context.Context, from, to Store) (source, target content, err 
 	return source, target, nil
 }
 
-// write imports a snapshot into the target in parts, and prints the progress at most once a second.
+// write imports a snapshot into the target in batches, printing progress at most once per second.
 func write(ctx context.Context, to Store, all store.Snapshot, progress io.Writer) error {
 	var copied int
 	var reported time.Time
@@ -161,11 +161,10 @@ func write(ctx context.Context, to Store, all store.Snapshot, progress io.Writer
 		copied += len(part.Leases)
 	}
 
-	return to.Ping(ctx) // waits for the target's replicas, if its settings ask for that
+	return to.Ping(ctx) // waits for the target's replicas, if configured to
 }
 
-// split returns parts that Import accepts: first the counters, then the leases. It keeps the leases of a
-// project together, which saves round trips.
+// split divides a snapshot into batches for Import: counters first, then leases. It groups leases by project to save round trips.
 func split(all store.Snapshot) iter.Seq[store.Snapshot] {
 	byProject := func(a, b store.LockID) int { return bytes.Compare(a.Project[:], b.Project[:]) }
 	return func(yield func(store.Snapshot) bool) {
@@ -192,7 +191,7 @@ func split(all store.Snapshot) iter.Seq[store.Snapshot] {
 	}
 }
 
-// verify returns an error unless the target has all that was copied, and the source hasn't changed.
+// verify checks that the target contains everything that was copied and that the source hasn't changed.
 func verify(ctx context.Context, from, to Store, copied content) error {
 	source, target, err := readBoth(ctx, from, to)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// DaemonAdvice says how a command starts a process that may outlive it.
+// DaemonAdvice tells users how to start a process that may outlive the command.
 const DaemonAdvice = "CREATE_BREAKAWAY_FROM_JOB"
 
 // Holder runs a command in two nested job objects.
@@ -21,8 +21,8 @@ const DaemonAdvice = "CREATE_BREAKAWAY_FROM_JOB"
 // A daemon has to be able to break away from the job. But Node and Cygwin let ordinary processes break away too, which
 // would then keep working without the lock. So a process can leave only the inner job.
 type Holder struct {
-	all     object // everything that the command has started; Windows kills it when this process ends
-	awaited object // the part that hasn't broken away
+	all     object // the command and its descendants; Windows kills them when this process exits
+	awaited object // the processes that haven't broken away
 
 	running     atomic.Bool // true while the command itself runs
 	killed      atomic.Bool
@@ -32,7 +32,8 @@ type Holder struct {
 // Supervise isn't supported on this system.
 func Supervise([]string) (exitCode int, err error) { return 0, errors.ErrUnsupported }
 
-// Attach returns a holder. The context ends with an [Interrupted] after Ctrl-C while no command is running.
+// Attach returns a holder. The returned context is canceled, with an [Interrupted] as the cause, if Ctrl-C is pressed
+// while no command is running.
 func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
 	ctx, interrupt := context.WithCancelCause(context.WithoutCancel(ctx))
 	h := &Holder{}
@@ -40,7 +41,7 @@ func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt)
 	go func() {
-		for range signals { // the command gets Ctrl-C from the system, so it isn't passed on
+		for range signals { // no need to forward: Windows sends Ctrl-C to the command too
 			h.interrupted.Store(true)
 			if !h.running.Load() {
 				interrupt(Interrupted(syscall.SIGINT))
@@ -50,7 +51,8 @@ func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
 	return h, ctx
 }
 
-// Start starts the command, unless the context of [Attach] has ended. Call it only once. The channel gets the exit code.
+// Start starts the command unless the context returned by [Attach] is done. It must be called only once. The channel
+// receives the exit code.
 func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int, error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -61,7 +63,7 @@ func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int,
 	cmd.Stdout = os.Stdout
 	cmd.Stderr = os.Stderr
 	cmd.Env = environ
-	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_SUSPENDED} // it mustn't start a child before it's in the jobs
+	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_SUSPENDED} // so it can't spawn children outside the jobs
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
@@ -93,26 +95,26 @@ func (h *Holder) confineAndResume(command *os.Process) error {
 	return resume(command.Pid)
 }
 
-// Terminate is Kill: Windows can't ask a command to end, so a grace period would only let it keep working.
+// Terminate is the same as Kill. Windows can't ask a command to exit, so a grace period would only let it keep working.
 func (h *Holder) Terminate() { h.Kill() }
 
-// Kill kills the command and everything it has started. Repeat it while IsRunning returns true.
+// Kill kills the command and its descendants. Keep calling it until IsRunning returns false.
 func (h *Holder) Kill() {
 	h.killed.Store(true)
 	_ = windows.TerminateJobObject(windows.Handle(h.all), 1)
 }
 
-// Leftover returns "": the command's processes are only counted on this system.
+// Leftover always returns "" because on Windows the holder only tracks the number of processes.
 func (h *Holder) Leftover() string { return "" }
 
-// Death returns "": this system has no signals that end a command.
+// Death always returns "" because Windows doesn't kill processes with signals.
 func (h *Holder) Death() string { return "" }
 
 // WasInterrupted reports whether Ctrl-C was pressed.
 func (h *Holder) WasInterrupted() bool { return h.interrupted.Load() }
 
-// IsRunning reports whether the command is running, or anything it has started, except daemons. Once it has returned
-// false, the daemons may outlive this process.
+// IsRunning reports whether the command or any of its descendants, excluding daemons, is still running. Once it has
+// returned false, the daemons may outlive this process.
 func (h *Holder) IsRunning() bool {
 	if !h.awaited.isEmpty() {
 		return true
@@ -121,6 +123,6 @@ func (h *Holder) IsRunning() bool {
 		return !h.all.isEmpty()
 	}
 
-	_ = h.all.setLimits(windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK) // if that fails, the daemons end with this process
+	_ = h.all.setLimits(windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK) // if this fails, the daemons die with this process
 	return false
 }

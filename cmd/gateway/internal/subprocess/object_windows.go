@@ -8,17 +8,18 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Package windows has these too, but takes their pointers as numbers, which become invalid if Go moves the stack.
+// Package windows wraps these functions too, but it takes pointers as uintptr values, which become invalid if Go moves the stack.
 var (
 	kernel32         = windows.NewLazySystemDLL("kernel32.dll")
 	setInformation   = kernel32.NewProc("SetInformationJobObject")
 	queryInformation = kernel32.NewProc("QueryInformationJobObject")
 )
 
-// object is a job object: a set of processes that their children join too. Its handle stays open until this process ends.
+// object is a job object: a set of processes that automatically includes their children. Its handle stays open until
+// this process exits.
 type object windows.Handle
 
-// newObject puts a process into a new job object. If the process is in a job already, the new one is nested in that.
+// newObject assigns a process to a new job object. If the process is already in a job, the new job is nested inside it.
 func newObject(process windows.Handle, limits uint32) (object, error) {
 	handle, err := windows.CreateJobObject(nil, nil) // children don't inherit this handle, so they can't keep the job open
 	if err != nil {
@@ -44,7 +45,7 @@ func (o object) setLimits(limits uint32) error {
 	return nil
 }
 
-// isEmpty reports whether all processes are known to have ended.
+// isEmpty reports whether all processes in the job are known to have exited.
 func (o object) isEmpty() bool {
 	var info struct { // JOBOBJECT_BASIC_ACCOUNTING_INFORMATION
 		_               [4]int64
@@ -58,7 +59,8 @@ func (o object) isEmpty() bool {
 	return ok != 0 && info.activeProcesses == 0
 }
 
-// resume starts a process that was created suspended. Go has closed the handle of its thread, so that has to be found again.
+// resume resumes a process that was created suspended. Go has already closed the thread handle, so the thread has to be
+// looked up again.
 func resume(pid int) error {
 	snapshot, err := windows.CreateToolhelp32Snapshot(windows.TH32CS_SNAPTHREAD, 0)
 	if err != nil {

@@ -13,17 +13,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// adoptOrphans makes this process the parent of its descendants whose parent has ended.
+// adoptOrphans makes this process a subreaper, so that its orphaned descendants become its children.
 func adoptOrphans() { _ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) }
 
-// rename changes the name by which tools like killall find this process.
+// rename sets the process name that tools like killall match against.
 func rename(name string) { _ = os.WriteFile("/proc/self/comm", []byte(name), 0) }
 
-// killWithThread makes the system kill a process when the thread that has started it ends.
+// killWithThread makes the kernel kill a process when the thread that started it exits.
 func killWithThread(attributes *syscall.SysProcAttr) { attributes.Pdeathsig = syscall.SIGKILL }
 
-// scanProcesses reads all processes of the machine, and returns a function that finds the children of this
-// process or of a descendant.
+// scanProcesses scans every process on the machine and returns a function that looks up the children of this process or
+// any of its descendants.
 func scanProcesses() (childrenOf func(parent int) []process) {
 	children := map[int][]process{}
 	var all procfs.Procs
@@ -45,12 +45,12 @@ func hasChildren() bool {
 	return !errors.Is(err, unix.ECHILD)
 }
 
-// listChildren returns the children of a process from the kernel's lists. That's far cheaper than scanProcesses, but
-// it may miss a child while another one ends, and some kernels don't have these lists.
+// listChildren reads a process's children from /proc/PID/task/*/children. This is far cheaper than scanProcesses, but
+// it may miss a child while another is exiting, and some kernels don't provide these files.
 func listChildren(parent int) (children []process) {
 	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", parent))
 	for _, list := range lists {
-		text, _ := os.ReadFile(list) // fails if the thread has ended meanwhile
+		text, _ := os.ReadFile(list) // fails if the thread has since exited
 		for word := range strings.FieldsSeq(string(text)) {
 			id, _ := strconv.Atoi(word)
 			if child, _, ok := readProcess(id); ok {
@@ -61,7 +61,7 @@ func listChildren(parent int) (children []process) {
 	return children
 }
 
-// readProcess returns a process and the id of its parent. ok is false if the process has ended.
+// readProcess returns a process and its parent's ID. ok is false if the process has exited.
 func readProcess(id int) (p process, parent int, ok bool) {
 	entry, err := procfs.NewProc(id)
 	if err != nil {

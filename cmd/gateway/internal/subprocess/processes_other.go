@@ -4,7 +4,7 @@ package subprocess
 
 import "syscall"
 
-// These functions need Linux. On other systems, only the command's process group ends with the supervisor.
+// These functions are implemented only on Linux. Elsewhere, only the command's process group is killed when the supervisor dies.
 
 func adoptOrphans() {}
 

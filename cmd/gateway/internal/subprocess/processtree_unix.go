@@ -11,27 +11,27 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The pause between two samples of a process tree doubles from firstSamplePause up to longestSamplePause.
+// The interval between process tree samples starts at firstSamplePause and doubles up to longestSamplePause.
 const (
 	firstSamplePause   = 50 * time.Millisecond
 	longestSamplePause = time.Second
 )
 
-// process is a process that hasn't ended.
+// process describes a live process.
 type process struct {
 	id, group, session int
 	name               string
 }
 
-// processTree finds the processes that belong to a command, also outside its process group. Commands like timeout,
-// su and setsid start such processes.
+// processTree finds the processes that belong to a command, including those outside its process group. Commands like
+// timeout, su and setsid start such processes.
 //
-// Daemons, which are orphans in another session, don't belong to the command. But a child with a session of its own
-// looks like a daemon as soon as its parent is killed. So the tree remembers the sessions of earlier members.
+// Daemons, meaning orphans in another session, don't belong to the command. However, a child in its own session looks
+// like a daemon as soon as its parent is killed, so the tree remembers the sessions of earlier members.
 type processTree struct {
 	mu       sync.Mutex
 	sessions map[int]bool // ids of the sessions whose orphans belong to the command
-	samples  [2][]process // the last two lists of members; the newer one may be from just after a parent was killed
+	samples  [2][]process // last two member lists, since the newest may have been taken just after a parent was killed
 }
 
 func newProcessTree() *processTree {
@@ -39,7 +39,7 @@ func newProcessTree() *processTree {
 	return &processTree{sessions: map[int]bool{own: true}}
 }
 
-// members returns the processes of the command.
+// members returns the processes that belong to the command.
 func (t *processTree) members() []process { return t.below(os.Getpid(), scanProcesses()) }
 
 // below returns the members of the tree. It searches below adopter, the process that adopts the command's orphans.
@@ -60,19 +60,19 @@ func (t *processTree) below(adopter int, childrenOf func(parent int) []process) 
 	return members
 }
 
-// keep makes these processes, and all that they start, stay members even if they become orphans.
+// keep ensures that the given processes and their descendants remain members even if they are orphaned.
 func (t *processTree) keep(members []process) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	for _, p := range members {
 		t.sessions[p.session] = true
-		t.sessions[p.id] = true // the id that its session would have after setsid
+		t.sessions[p.id] = true // its session ID if it later calls setsid
 	}
 }
 
-// sample lists the members regularly until stop is closed, so that they are known if another program kills their
-// parent. It doesn't call keep, because some of them may be about to become daemons.
+// sample periodically records the members until stop is closed, so that they can still be found if another program
+// kills their parent. It doesn't call keep because some of them may be about to become daemons.
 func (t *processTree) sample(adopter int, stop <-chan struct{}) {
 	for pause := firstSamplePause; ; pause = min(2*pause, longestSamplePause) {
 		select {

@@ -13,15 +13,15 @@ import (
 	"time"
 )
 
-// holderName replaces the program's name in the list of processes, so that killing all processes of
-// the program by name doesn't kill the supervisor and the holder at once.
+// holderName is the holder's name in the process list. It differs from the program's name so that killing the program
+// by name doesn't kill both the supervisor and the holder.
 const holderName = "lock-holder"
 
-// signalDelay is how long the supervisor waits for its own SIGINT after Ctrl-C has ended the command. On a busy
-// machine, the supervisor may see the holder's exit before it sees the signal.
+// signalDelay is how long the supervisor waits for its own SIGINT after Ctrl-C kills the command. On a busy machine, it
+// may see the holder exit before the signal arrives.
 const signalDelay = 100 * time.Millisecond
 
-// Supervise runs this program again as the holder, with these arguments, and returns its exit code.
+// Supervise starts a second copy of this program as the holder, passing it args, and returns its exit code.
 func Supervise(args []string) (exitCode int, err error) {
 	adoptOrphans()
 	program, err := os.Executable()
@@ -41,15 +41,15 @@ func Supervise(args []string) (exitCode int, err error) {
 		return 0, err
 	}
 
-	var last atomic.Value // the latest signal that was passed on to the holder
+	var last atomic.Value // last signal forwarded to the holder
 	go func() {
 		for s := range signals {
 			last.Store(s)
-			_ = holder.Process.Signal(s) // fails only if it has ended
+			_ = holder.Process.Signal(s) // fails only if the holder has exited
 		}
 	}()
 
-	// Keep track of the command's processes, to be able to kill them if the holder is killed.
+	// Track the command's processes so that they can be cleaned up if the holder is killed.
 	command := newProcessTree()
 	ended := make(chan struct{})
 	go command.sample(holder.Process.Pid, ended)
@@ -57,14 +57,14 @@ func Supervise(args []string) (exitCode int, err error) {
 	close(ended)
 
 	if status.Signaled() {
-		if last.Load() == status.Signal() { // a signal that was passed on arrived before the holder had set up its handlers
+		if last.Load() == status.Signal() { // a forwarded signal arrived before the holder installed its handlers
 			return Interrupted(status.Signal()).ExitCode(), nil
 		}
 		killRest(command)
 		return 0, errors.New("the process that holds the lock was killed")
 	}
 
-	// If Ctrl-C has ended the command, it must also end a script that called gateway run.
+	// If Ctrl-C killed the command, it must also interrupt any script that called gateway run.
 	if status.ExitStatus() == Interrupted(syscall.SIGINT).ExitCode() {
 		interrupted := func() bool { return last.Load() == syscall.SIGINT }
 		for start := time.Now(); !interrupted() && time.Since(start) < signalDelay; {
@@ -77,9 +77,9 @@ func Supervise(args []string) (exitCode int, err error) {
 	return status.ExitStatus(), nil
 }
 
-// wait waits until the holder has ended. If the holder is stopped, wait continues it: otherwise the command would
-// run on while its lock expires. wait also reaps other children, which this process inherits from a script that ends
-// with exec, or as the first process of a container.
+// wait waits for the holder to exit. If the holder is stopped, wait resumes it; otherwise the command would keep
+// running after its lock expired. wait also reaps other children, which this process can inherit when a script execs it
+// or when it runs as PID 1 in a container.
 func wait(holder int) (status syscall.WaitStatus) {
 	for {
 		pid, err := syscall.Wait4(-1, &status, syscall.WUNTRACED, nil)
@@ -93,7 +93,7 @@ func wait(holder int) (status syscall.WaitStatus) {
 	}
 }
 
-// killRest kills what the command has started. The command itself was killed with the holder.
+// killRest kills the command's descendants. The command itself died with the holder.
 func killRest(command *processTree) {
 	command.keepSampled()
 	for range 100 { // repeat, since the processes may start new ones while they're being killed
@@ -107,23 +107,23 @@ func killRest(command *processTree) {
 	}
 }
 
-// interruptScript ends this process like Ctrl-C does, if there's a terminal. A script that has
-// called it then ends too, instead of going on with its next command.
+// interruptScript kills this process with SIGINT, as Ctrl-C would, if it's in the foreground of a terminal. This makes
+// a calling script exit too instead of moving on to its next command.
 func interruptScript() {
 	if t := openTerminal(os.Getpid()); t.isForeground(t.file) {
 		signal.Reset(os.Interrupt)
 		_ = syscall.Kill(os.Getpid(), syscall.SIGINT)
-		time.Sleep(time.Second) // wait for the signal, but not forever: the first process of a container ignores it
+		time.Sleep(time.Second) // wait for the signal, but not forever: PID 1 in a container ignores it
 	}
 }
 
-// notify returns a channel with the signals to pass on to the command. Signals that were ignored when this process
-// started, as under nohup, stay ignored.
+// notify returns a channel that receives the signals to forward to the command. Signals that were ignored at startup,
+// as under nohup, stay ignored.
 func notify() <-chan os.Signal {
 	signals := make(chan os.Signal, 16)
 	for _, s := range []os.Signal{
 		syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2,
-		syscall.SIGTSTP, syscall.SIGCONT, // these pause and continue the command, as with Ctrl-Z and fg
+		syscall.SIGTSTP, syscall.SIGCONT, // these suspend and resume the command, as with Ctrl-Z and fg
 	} {
 		if !signal.Ignored(s) {
 			signal.Notify(signals, s)

@@ -10,9 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminal is the controlling terminal, if there is one. One process group is in its foreground:
-// it can read, and gets Ctrl-C and Ctrl-Z. The shell puts the supervisor's group there, along with
-// the other commands of a pipeline.
+// terminal is the controlling terminal, if any. Only the foreground process group can read from it and receives Ctrl-C
+// and Ctrl-Z. The shell gives the foreground to the supervisor's group, which includes any other commands in the
+// pipeline.
 type terminal struct {
 	file            int  // file descriptor; -1 without a terminal
 	supervisor      int  // process group of the supervisor
@@ -29,19 +29,19 @@ func openTerminal(supervisor int) *terminal {
 
 	t.supervisor, _ = syscall.Getpgid(supervisor)
 
-	// The command gets the terminal from the start only if that is its stdin (0) and its stdout (1). In a pipeline,
+	// Start the command in the foreground only if both stdin (0) and stdout (1) are the terminal. In a pipeline,
 	// another command such as less may need the terminal.
 	t.wantsForeground = t.isForeground(0) && t.isForeground(1)
 	return t
 }
 
-// isForeground reports whether a file is the terminal, with the supervisor in the foreground.
+// isForeground reports whether file is the terminal and the supervisor is in the foreground.
 func (t *terminal) isForeground(file int) bool {
 	group, err := unix.IoctlGetInt(file, unix.TIOCGPGRP)
 	return err == nil && group == t.supervisor
 }
 
-// attributes returns how to start the command.
+// attributes returns the process attributes for starting the command.
 func (t *terminal) attributes() *syscall.SysProcAttr {
 	t.hasForeground = t.wantsForeground && t.isForeground(t.file)
 	if t.hasForeground {
@@ -50,7 +50,7 @@ func (t *terminal) attributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true}
 }
 
-// give puts the command into the foreground, if the supervisor is there.
+// give moves the command to the foreground if it needs the terminal and the supervisor currently has it.
 func (t *terminal) give() {
 	if t.wantsForeground && t.isForeground(t.file) {
 		t.hasForeground = t.set(t.command)
@@ -68,12 +68,12 @@ func (t *terminal) set(group int) bool {
 	return unix.IoctlSetPointerInt(t.file, unix.TIOCSPGRP, group) == nil
 }
 
-// handleStop handles a signal that has stopped the command: Ctrl-Z, or the use of the terminal while
-// in the background. It reports whether the command can continue.
+// handleStop is called when a signal stops the command, usually because of Ctrl-Z or terminal access from the
+// background. It reports whether the command should be resumed.
 func (t *terminal) handleStop(by syscall.Signal) bool {
 	switch {
 	case t.file < 0 || by == syscall.SIGSTOP:
-		return false // another program has stopped the command, and has to continue it
+		return false // another program stopped the command and is responsible for resuming it
 	case by != syscall.SIGTSTP && t.isForeground(t.file): // the command needs the terminal, and the supervisor has it
 		t.wantsForeground = true
 		t.give()
@@ -84,8 +84,8 @@ func (t *terminal) handleStop(by syscall.Signal) bool {
 	return !t.pause() && by == syscall.SIGTSTP
 }
 
-// pause stops the supervisor's process group, so that the shell gets the terminal. It returns false if there's no shell
-// that could continue that group.
+// pause stops the supervisor's process group so that the shell regains the terminal. It returns false if there is no
+// shell to resume the group.
 func (t *terminal) pause() bool {
 	if session, err := unix.Getsid(0); err != nil || t.file < 0 || t.supervisor == session {
 		return false
@@ -95,8 +95,8 @@ func (t *terminal) pause() bool {
 	return syscall.Kill(-t.supervisor, syscall.SIGSTOP) == nil
 }
 
-// ignoreOutputStop turns the ignoring of SIGTTOU on or off. While it's on, this process can write to the terminal, and
-// change its foreground, from the background. Turn it off to start the command, which would inherit the setting.
+// ignoreOutputStop sets whether SIGTTOU is ignored. Ignoring it lets this process write to the terminal and change the
+// foreground group while in the background. Turn it off before starting the command, which would inherit the setting.
 func ignoreOutputStop(on bool) {
 	if on {
 		signal.Ignore(syscall.SIGTTOU)

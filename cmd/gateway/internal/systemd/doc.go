@@ -1,3 +1,3 @@
-// Package systemd has what the program knows about running under systemd: the priorities of the journal, and which paths
-// the sandbox of a unit hides or makes read-only.
+// Package systemd supports running under systemd. It sets journal priorities and determines which paths a unit's
+// sandbox hides or makes read-only.
 package systemd

@@ -7,8 +7,8 @@ import (
 	"log/slog"
 )
 
-// WithPriority returns a writer that gives each line the journal's priority for a level. The journal removes that prefix
-// again; see sd-daemon(3). Each write has to consist of whole lines.
+// WithPriority returns a writer that prefixes each line with the journal priority for level. The journal strips the
+// prefix; see sd-daemon(3). Each write must consist of whole lines.
 func WithPriority(journal io.Writer, level slog.Level) io.Writer {
 	switch {
 	case level >= slog.LevelError:
@@ -16,7 +16,7 @@ func WithPriority(journal io.Writer, level slog.Level) io.Writer {
 	case level >= slog.LevelWarn:
 		return prefixWriter{journal, "<4>"}
 	}
-	return journal // a line without a prefix has the priority info
+	return journal // unprefixed lines default to info priority
 }
 
 type prefixWriter struct {
@@ -24,7 +24,7 @@ type prefixWriter struct {
 	prefix string
 }
 
-// Write passes all lines on in one write, so that no other line gets between a prefix and its text.
+// Write emits all lines in a single write so that other output can't come between a prefix and its text.
 func (w prefixWriter) Write(lines []byte) (int, error) {
 	var prefixed []byte
 	for line := range bytes.Lines(lines) {
@@ -38,7 +38,8 @@ func (w prefixWriter) Write(lines []byte) (int, error) {
 	return len(lines), nil
 }
 
-// NewHandler returns a handler that writes to the journal in the format of newHandler, with the priority of each record.
+// NewHandler returns a handler that formats records using newHandler and writes each one to the journal with the
+// matching priority.
 func NewHandler(journal io.Writer, newHandler func(io.Writer) slog.Handler) slog.Handler {
 	return handler{
 		infos:    newHandler(journal),
@@ -47,7 +48,7 @@ func NewHandler(journal io.Writer, newHandler func(io.Writer) slog.Handler) slog
 	}
 }
 
-// handler has a handler for each priority, because a handler doesn't tell its writer the level of a line.
+// handler delegates to one slog.Handler per priority, because a slog.Handler doesn't pass the level to its writer.
 type handler struct{ infos, warnings, errors slog.Handler }
 
 func (h handler) Enabled(ctx context.Context, level slog.Level) bool {

@@ -6,8 +6,8 @@ import (
 	"syscall"
 )
 
-// IsJournal reports whether a file is the stream that the variable JOURNAL_STREAM describes. That the variable is set
-// isn't enough: a service's children inherit it, even if their output is redirected.
+// IsJournal reports whether file is the stream identified by JOURNAL_STREAM. Checking that the variable is set isn't
+// enough, because a service's children inherit it even if their output is redirected.
 func IsJournal(file *os.File, journalStream string) bool {
 	info, err := file.Stat()
 	if err != nil {

@@ -4,5 +4,5 @@ package systemd
 
 import "os"
 
-// IsJournal reports false, because only Linux has the journal.
+// IsJournal always returns false because the journal exists only on Linux.
 func IsJournal(*os.File, string) bool { return false }

@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// properties has the words of each property of a unit.
+// properties maps a unit's property names to their values, split into words.
 type properties map[string][]string
 
-// word matches a word of a value. systemctl puts those with spaces in quotes.
+// word matches one word of a property value. systemctl quotes words that contain spaces.
 var word = regexp.MustCompile(`"[^"]*"|\S+`)
 
 func parseProperties(shown string) properties {
@@ -24,10 +24,11 @@ func parseProperties(shown string) properties {
 
 func (p properties) value(name string) string { return strings.Join(p[name], " ") }
 
-// paths returns the paths in a list. Of an entry with colons, it takes the part with this index, or the last if there are fewer.
+// paths returns the paths listed in a property. For colon-separated entries, it uses the element at index part, or the
+// last element if the entry is too short.
 func (p properties) paths(name string, part int) (paths []string) {
 	for _, entry := range p[name] {
-		parts := strings.Split(strings.TrimLeft(entry, "-+"), ":") // these prefixes don't change which path is meant
+		parts := strings.Split(strings.TrimLeft(entry, "-+"), ":") // these prefixes aren't part of the path
 		paths = append(paths, parts[min(part, len(parts)-1)])
 	}
 	return paths

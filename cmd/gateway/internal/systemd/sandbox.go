@@ -7,21 +7,20 @@ import (
 	"strings"
 )
 
-// Sandbox is the view that a unit has of the file system. systemd.exec(5) describes its directives. The zero Sandbox
-// allows everything.
+// Sandbox is a unit's view of the file system. See systemd.exec(5) for the directives. The zero Sandbox allows everything.
 type Sandbox struct {
 	hidden []hiddenPath
 	modes  []pathMode
-	binds  []string // the paths at which BindPaths and BindReadOnlyPaths show something
+	binds  []string // mount points from BindPaths, BindReadOnlyPaths and managedDirs
 }
 
 type hiddenPath struct {
 	path, directive string
-	remedy          string // what makes the path visible again
-	isTmpfs         bool   // true if a bind mount can show something below the path
+	remedy          string // directive that makes the path visible again
+	isTmpfs         bool   // true if a bind mount can expose files under the path
 }
 
-// pathMode says whether a path and everything below it is read-only. The mode of the longest path applies.
+// pathMode records whether a path and everything under it is read-only. The longest matching path wins.
 type pathMode struct {
 	path       string
 	readOnlyBy string // the directive; empty if the path is writable
@@ -30,7 +29,7 @@ type pathMode struct {
 var (
 	homes = []string{"/home", "/root", "/run/user"}
 
-	// managedDirs has the directives that give a unit a writable folder, and the parents of those folders.
+	// managedDirs maps each directive that gives a unit a writable directory to that directory's parent.
 	managedDirs = map[string]string{
 		"StateDirectory": "/var/lib", "LogsDirectory": "/var/log", "CacheDirectory": "/var/cache", "RuntimeDirectory": "/run",
 		"ConfigurationDirectory": "/etc",
@@ -40,7 +39,7 @@ var (
 // ParseSandbox reads the output of systemctl show.
 func ParseSandbox(shown string) Sandbox {
 	unit := parseProperties(shown)
-	if unit.value("RootDirectory") != "" || unit.value("RootImage") != "" { // the unit's paths aren't this machine's
+	if unit.value("RootDirectory") != "" || unit.value("RootImage") != "" { // the unit's paths don't correspond to host paths
 		return Sandbox{}
 	}
 
@@ -81,7 +80,7 @@ func (s *Sandbox) protectSystem(value string) {
 	case "strict":
 		s.setMode(directive, "/")
 		s.setMode("", "/dev", "/proc", "/sys")
-		s.setMode("", homes...) // they are left to ProtectHome
+		s.setMode("", homes...) // ProtectHome controls these
 	}
 }
 
@@ -117,13 +116,14 @@ type Use struct {
 	Writes   bool
 }
 
-// Warning says what keeps the service from using a path, and which directive allows it. It's empty if nothing does.
+// Warning explains why the sandbox prevents the service from using a path and which directive would fix that. It
+// returns "" if the use is allowed.
 func (s Sandbox) Warning(use Use) string {
-	if !filepath.IsAbs(use.Path) { // it's in the service's own folder
+	if !filepath.IsAbs(use.Path) { // relative to the service's own directory
 		return ""
 	}
 
-	// Allow the whole folder, because a file may not exist yet, or be replaced.
+	// Suggest allowing the whole directory, because the file may not exist yet or may be replaced.
 	target := resolve(use.Path)
 	folder := target
 	if !use.IsFolder {
@@ -163,7 +163,7 @@ func allow(directive, folder string) string {
 	return directive + "=" + folder
 }
 
-// hiddenBy returns what hides one of the paths, which are those of a link and of its target.
+// hiddenBy returns the first rule that hides any of the paths. Callers pass both a symlink and its target.
 func (s Sandbox) hiddenBy(paths ...string) (hiddenPath, bool) {
 	for _, hidden := range s.hidden {
 		for _, path := range paths {
@@ -177,7 +177,7 @@ func (s Sandbox) hiddenBy(paths ...string) (hiddenPath, bool) {
 	return hiddenPath{}, false
 }
 
-// readOnlyBy returns the directive that makes a path read-only, or "". Of two modes for the same path, the later one applies.
+// readOnlyBy returns the directive that makes path read-only, or "". If two modes have the same path, the later one wins.
 func (s Sandbox) readOnlyBy(path string) string {
 	var longest pathMode
 	for _, mode := range s.modes {
@@ -198,7 +198,7 @@ func isSpecial(path string) bool {
 	return err == nil && !info.Mode().IsRegular() && !info.IsDir()
 }
 
-// resolve follows the symbolic links in a path, as far as it exists.
+// resolve resolves symbolic links in the longest prefix of path that exists.
 func resolve(path string) string {
 	path = filepath.Clean(path)
 	if target, err := filepath.EvalSymlinks(path); err == nil {

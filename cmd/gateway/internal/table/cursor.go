@@ -16,7 +16,7 @@ type cursor struct {
 
 func (c *cursor) String() string { return c.text.String() }
 
-// add appends a text after some spaces. If it doesn't fit there as a whole, it begins a new line with this indent.
+// add appends text after the given number of spaces. If the text doesn't fit entirely, it starts on a new line at indent.
 func (c *cursor) add(text string, spaces, indent int) {
 	if start := c.position + spaces; c.position > 0 && start+textWidth(text) <= c.width {
 		c.writeAt(text, start)
@@ -27,7 +27,8 @@ func (c *cursor) add(text string, spaces, indent int) {
 	c.addAt(text, indent)
 }
 
-// addAt appends a text at an offset, on a new line if this one is already too long. Further lines begin there too.
+// addAt writes text at offset, starting a new line if the current one is already too long. Wrapped lines are indented
+// to the same offset.
 func (c *cursor) addAt(text string, offset int) {
 	if text == "" {
 		return
@@ -39,7 +40,7 @@ func (c *cursor) addAt(text string, offset int) {
 	c.addWords(strings.Split(text, " "), offset, offset)
 }
 
-// addWords writes the first word at start, and the others after one space each. New lines get the indent.
+// addWords writes words separated by single spaces, beginning at start. Wrapped lines begin at indent.
 func (c *cursor) addWords(words []string, start, indent int) {
 	for _, word := range words {
 		if width := textWidth(word); start+width > c.width {
@@ -51,7 +52,8 @@ func (c *cursor) addWords(words []string, start, indent int) {
 	}
 }
 
-// indentFor returns the indent of a line that begins with a word of this width: the wanted one, or less if necessary.
+// indentFor returns the indent for a line whose first word has the given width. It uses the preferred indent unless the
+// word wouldn't fit.
 func (c *cursor) indentFor(width, preferred int) int {
 	fallback := min(preferred, belowIndent)
 	switch {
@@ -76,7 +78,7 @@ func (c *cursor) endLine() {
 	}
 }
 
-// textWidth returns how many of a terminal's columns a printable text takes.
+// textWidth returns the number of terminal columns that printable text occupies.
 func textWidth(text string) int {
 	if strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII }) {
 		return runewidth.StringWidth(text) // too slow to call for every cell

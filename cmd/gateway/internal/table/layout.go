@@ -8,10 +8,10 @@ import (
 
 const (
 	gap         = 2 // spaces between two columns
-	belowIndent = 4 // spaces before the cells below a row
+	belowIndent = 4 // indent for cells that were moved below their row
 )
 
-// placement says where a terminal shows a column.
+// placement specifies where a column appears on a terminal.
 type placement int
 
 const (
@@ -20,7 +20,7 @@ const (
 	belowRow
 )
 
-// layout says how a batch of rows fits a terminal.
+// layout describes how a batch of rows is arranged on a terminal.
 type layout struct {
 	width      int
 	columns    []Column
@@ -38,14 +38,14 @@ func newLayout(columns []Column, rows [][]string, width int) layout {
 		l.priorities = append(l.priorities, priorityFor(column, rows, i))
 	}
 
-	// One long name must not displace the figures of all rows. Unless there is space left, it gets its own line.
+	// Don't let one long name crowd out the other columns in every row. It gets its own line unless there is space to spare.
 	l.widths[0] = widthUpTo(0, width/2)
 	free := l.placeColumns()
 	l.widths[0] = widthUpTo(0, l.widths[0]+free)
 	return l
 }
 
-// placeColumns gives out the space by priority, and returns what is left.
+// placeColumns allocates space to columns in priority order and returns the unused width.
 func (l layout) placeColumns() (free int) {
 	l.placements[0] = inRow
 	free = l.width - l.widths[0]
@@ -53,7 +53,7 @@ func (l layout) placeColumns() (free int) {
 	for priority := Required; priority <= empty; priority++ {
 		for i := 1; i < len(l.columns); i++ {
 			fits := gap+l.widths[i] <= free
-			followsMoved := slices.Contains(l.placements[:i], belowRow) // required cells are read in their order
+			followsMoved := slices.Contains(l.placements[:i], belowRow) // keep required cells in reading order
 
 			switch {
 			case l.priorities[i] != priority:
@@ -69,7 +69,7 @@ func (l layout) placeColumns() (free int) {
 	return free
 }
 
-// isCrowded reports whether a column with information didn't fit in the row.
+// isCrowded reports whether any column was moved below the row or hidden at the cost of information.
 func (l layout) isCrowded() bool {
 	for i, placement := range l.placements {
 		if placement == belowRow || l.hidesInformation(i) {
@@ -79,12 +79,12 @@ func (l layout) isCrowded() bool {
 	return false
 }
 
-// hidesInformation reports whether a column is left out although it is neither empty nor redundant.
+// hidesInformation reports whether a column is hidden even though it's neither empty nor redundant.
 func (l layout) hidesInformation(column int) bool {
 	return l.placements[column] == leftOut && l.priorities[column] < Redundant
 }
 
-// priorityFor returns the priority that a column has with these rows.
+// priorityFor returns a column's effective priority for the given rows.
 func priorityFor(declared Column, rows [][]string, column int) Priority {
 	hasContent := slices.ContainsFunc(rows, func(row []string) bool { return !isBlank(row[column]) && row[column] != "0" })
 	differsFromFilter := slices.ContainsFunc(rows, func(row []string) bool { return row[column] != declared.Filter })
@@ -102,7 +102,7 @@ func priorityFor(declared Column, rows [][]string, column int) Priority {
 
 func isBlank(cell string) bool { return cell == "" || cell == noValue }
 
-// widestCell returns the greatest width in a column that doesn't exceed limit.
+// widestCell returns the width of a column's widest cell, ignoring cells wider than limit.
 func widestCell(rows [][]string, column, limit int) (widest int) {
 	for _, row := range rows {
 		if width := textWidth(row[column]); width <= limit {
@@ -112,7 +112,7 @@ func widestCell(rows [][]string, column, limit int) (widest int) {
 	return widest
 }
 
-// inRow formats the cells that stand below their headings.
+// inRow formats the cells that stay in the row, aligned with their headings.
 func (l layout) inRow(row []string) string {
 	c := cursor{width: l.width}
 	offset := 0

@@ -12,28 +12,28 @@ import (
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// minWrapWidth is the least space in which the last cell of a line is wrapped.
+// minWrapWidth is the minimum width to reserve for a line's last cell when it has to wrap.
 const minWrapWidth = 30
 
-// Text prints records, and other lines without headings. Tabs separate the cells of a line, and those of adjacent lines
-// are aligned. On a terminal, long lines are wrapped, and nothing is left out.
+// Text prints records and other output without headings. Cells are tab-separated and aligned across adjacent lines. On
+// a terminal, long lines are wrapped and nothing is hidden.
 type Text struct {
 	out     io.Writer
 	written bytes.Buffer
 }
 
-// NewText returns a Text. It prints nothing before Flush.
+// NewText returns a Text that buffers its output until Flush is called.
 func NewText(out io.Writer) *Text { return &Text{out: out} }
 
-// Write implements io.Writer. Text that may contain a tab or a line break belongs in Field instead.
+// Write implements io.Writer. Use Field instead for values that may contain tabs or line breaks.
 func (t *Text) Write(text []byte) (int, error) { return t.written.Write(text) }
 
-// Field adds a line with a name and a value. Both are made safe for a terminal, and an empty value becomes a dash.
+// Field adds a line with a name and a value. Both are sanitized for the terminal, and an empty value is shown as a dash.
 func (t *Text) Field(name, value string) {
 	fmt.Fprintf(t, "%s\t%s\n", spelling.Printable(name), cmp.Or(spelling.Printable(value), noValue))
 }
 
-// Flush prints the lines so far.
+// Flush prints the buffered lines.
 func (t *Text) Flush() error {
 	defer t.written.Reset()
 	out := &lineBuffer{to: t.out}
@@ -50,7 +50,7 @@ func (t *Text) Flush() error {
 	return cmp.Or(padded.Flush(), out.flush())
 }
 
-// splitBlocks returns the cells of each run of lines that have the same number of cells.
+// splitBlocks splits text into cells and groups consecutive lines that have the same number of cells.
 func splitBlocks(text string) (blocks [][][]string) {
 	count := 0
 	for line := range strings.Lines(text) {
@@ -85,8 +85,8 @@ func printBlock(out io.Writer, rows [][]string, width int) {
 	}
 }
 
-// blockWidths returns the width of each column but the last. It narrows the widest ones until the last has enough space.
-// After a cell that is wider than its column, the row continues on the next line.
+// blockWidths returns the width of each column except the last, narrowing the widest columns until the last one has
+// enough space. If a cell overflows its column, the rest of the row moves to the next line.
 func blockWidths(rows [][]string, width int) []int {
 	last := len(rows[0]) - 1
 	free := width - min(minWrapWidth, widestCell(rows, last, math.MaxInt))

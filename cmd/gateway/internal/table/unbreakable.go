@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// Messages come from many packages and from other gateways as plain text, so this file recognizes commands and paths by
-// their form. When in doubt, it keeps too much together, which only makes a line shorter.
+// Messages arrive as plain text from many packages and from other gateways, so this file detects commands and paths
+// heuristically. It errs on the side of keeping words together, which at worst breaks a line early.
 
 const pathWord = `[^ :;,/\\]*[^ :;,/\\.]`
 
 var (
-	// shellWord matches a word together with any quoted spaces.
+	// shellWord matches a shell word, including any quoted spaces.
 	shellWord = regexp.MustCompile(`^(?:\w'\w|\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^ ])*`)
 
 	// spacedPath matches a path with spaces, provided that a separator or an extension follows within three words.
@@ -21,14 +21,14 @@ var (
 	// quotedValue matches a quoted path or a short quoted name. A quoted sentence may be wrapped.
 	quotedValue = regexp.MustCompile(`^\(?(?:"[^"]{0,40}"|'[^']{0,40}'|"[^" ]*[/\\][^"]*"|'[^' ]*[/\\][^']*')[^ ]*`)
 
-	// assignment matches an environment variable in front of a command.
+	// assignment matches an environment variable assignment before a command.
 	assignment = regexp.MustCompile(`^[A-Z_]+=[^ ]*[^ ,;.] `)
 )
 
-// proseWords show that the sentence around a command has resumed.
+// proseWords are words that indicate that a command has ended and the surrounding sentence has resumed.
 var proseWords = strings.Fields("again against and because but can't doesn't for gets has if in instead is lists needs on or shows the to with")
 
-// splitUnbreakable splits a text at the spaces where a line may end.
+// splitUnbreakable splits text at the spaces where a line break is allowed.
 func splitUnbreakable(text string, commands []string) (pieces []string) {
 	for text != "" {
 		word, _, _ := strings.Cut(text, " ")
@@ -55,7 +55,8 @@ func startsWithCommand(text string, commands []string) bool {
 
 const punctuation = ",;:.?"
 
-// commandLength returns the length of the command at the start of a text. It ends with its clause or before a prose word.
+// commandLength returns the length of the command at the start of text. The command extends to the end of the clause or
+// up to the first word in proseWords.
 func commandLength(text string) (length int) {
 	previous := ""
 	for start := 0; start < len(text); start = length + 1 {
@@ -79,7 +80,7 @@ func commandLength(text string) (length int) {
 	return length
 }
 
-// endsClause reports whether punctuation follows a word. Dots on their own are an argument.
+// endsClause reports whether word ends with punctuation. A word like "." or ".." is an argument and doesn't count.
 func endsClause(word string) bool {
 	trimmed := strings.TrimRight(word, punctuation)
 	return trimmed != word && trimmed != ""

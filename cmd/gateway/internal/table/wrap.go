@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// hangingIndent sets the continuation of a line apart from the next message.
+// hangingIndent distinguishes a continuation line from the start of the next message.
 const hangingIndent = 2
 
 // margin matches what precedes a line's text: its indent, labels that end with two spaces, and a bullet.
 var margin = regexp.MustCompile(`^(?:.*  )?(?:- )?`)
 
-// Wrapper is a writer that wraps long lines between words. It never breaks a command or a path, so that users can copy
-// them. Each call to Write must begin a line.
+// Wrapper is a writer that word-wraps long lines. It never breaks commands or paths, so users can copy them. Each call
+// to Write must start at the beginning of a line.
 type Wrapper struct {
 	Out      io.Writer
 	Width    int      // the terminal's width, or 0 to leave the text unchanged
@@ -42,7 +42,7 @@ func (w Wrapper) wrap(line string) string {
 		return line
 	}
 
-	// Look for labels only on the left, so that the text keeps enough space.
+	// Look for labels only in the first two thirds of the width, to leave enough space for the text.
 	left := line[:min(len(line), w.Width*2/3)]
 	if i := strings.IndexAny(left, `'"/\`); i >= 0 { // two spaces in a quote or a path don't end a label
 		left = left[:i]
