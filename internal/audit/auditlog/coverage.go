@@ -34,8 +34,8 @@ type Coverage struct {
 	silent  []history.Silence         // gateways that have stopped writing without closing
 }
 
-// lossKeeper is a history that knows of losses that no summary event of class Gap reports.
-type lossKeeper interface {
+// lossReporter is a history that knows of losses that no summary event of class Gap reports.
+type lossReporter interface {
 	Losses(ctx context.Context) (history.Losses, error)
 }
 
@@ -48,7 +48,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 	state := a.state()
 	// Read the losses before the summaries, so that a loss that gets its summary in between isn't missed.
 	var losses history.Losses
-	if keeper, ok := a.writer.history.(lossKeeper); ok {
+	if keeper, ok := a.writer.history.(lossReporter); ok {
 		var err error
 		if losses, err = keeper.Losses(ctx); err != nil {
 			return Coverage{}, unreadable(err)

@@ -10,8 +10,8 @@ import (
 const (
 	// maxSkew is how far a gateway's clock is assumed to be from the store's at most, if no event compares the two.
 	maxSkew = 5 * time.Second
-	// sampleLife is how long a comparison of two clocks is trusted, because they drift.
-	sampleLife = 10 * time.Minute
+	// maxSampleAge is how long a comparison of two clocks is trusted, because they drift.
+	maxSampleAge = 10 * time.Minute
 	// maxDrift is how much two clocks may drift apart in a second.
 	maxDrift = 100 * time.Microsecond
 )
@@ -30,7 +30,7 @@ func (c clocks) timeOf(e *audit.Entry) requestTime {
 	best := requestTime{e.Time, e.End(), maxSkew}
 	for _, sample := range c {
 		age := sample.Time.Sub(e.Time).Abs()
-		if sample.Gateway != e.Gateway || age > sampleLife {
+		if sample.Gateway != e.Gateway || age > maxSampleAge {
 			continue
 		}
 

@@ -63,7 +63,7 @@ func (l *loss) mayFollowExpiry(e *audit.Entry) bool {
 	return l.expiry().Sub(request.start) <= request.tolerance
 }
 
-func (l *loss) failuresDoubt() string {
+func (l *loss) failuresCaveat() string {
 	switch {
 	case l.failuresErr != nil:
 		return "The events can't be searched for failed renewals: " + strings.TrimSuffix(l.failuresErr.Error(), ".") + "."
@@ -75,7 +75,7 @@ func (l *loss) failuresDoubt() string {
 
 // failures describes the failed renewals. It's "" if there are none, or if the lease didn't last until its expiry.
 func (l *loss) failures() string {
-	if len(l.failed) == 0 || !l.isLate(l.refusal) || l.wasSucceededEarly() {
+	if len(l.failed) == 0 || !l.isLate(l.refusal) || l.wasReplacedEarly() {
 		return ""
 	}
 

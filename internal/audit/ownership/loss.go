@@ -115,7 +115,7 @@ func (l *loss) explainFence(ctx context.Context) (string, error) {
 }
 
 func (l *loss) explainLease(ctx context.Context) (string, error) {
-	if err := l.readDoubts(ctx); err != nil {
+	if err := l.readUncertainty(ctx); err != nil {
 		return "", err
 	}
 
@@ -228,8 +228,8 @@ func (l *loss) findOtherSlot(ctx context.Context) (*audit.Entry, error) {
 	return nil, err
 }
 
-// readDoubts finds out whether anything may have happened to the lease, or its lock token, after its last event.
-func (l *loss) readDoubts(ctx context.Context) error {
+// readUncertainty finds out whether anything may have happened to the lease, or its lock token, after its last event.
+func (l *loss) readUncertainty(ctx context.Context) error {
 	last := l.lastEvent()
 	q := l.query(audit.Ownership, audit.Renewal, audit.Unchanged) // a gap in any of them matters
 	q.Status = http.StatusServiceUnavailable
