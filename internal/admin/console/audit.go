@@ -31,7 +31,7 @@ type auditData struct {
 // audit serves the search form of the audit history, with a page of the events that match.
 func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	values, err := adminapi.ParseQuery(r.URL.RawQuery, auditlog.Parameters...)
-	filters := filledIn(values, auditlog.Filters)
+	filters := nonEmptyValues(values, auditlog.Filters)
 	data := auditData{Form: newForm(auditlog.Filters, filters), History: c.history()}
 
 	var q audit.Query

@@ -69,7 +69,7 @@ func (c *Console) findProjects(text string) []Project {
 	var found []Project
 	folded := spelling.Fold(text)
 	for _, id := range c.Policy().IDs() {
-		if project := c.named(id); project.matches(folded) {
+		if project := c.projectByID(id); project.matches(folded) {
 			found = append(found, project)
 		}
 	}

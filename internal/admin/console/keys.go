@@ -61,7 +61,7 @@ func (c *Console) keyTable(list keys.List, limit int) KeyTable {
 	shown := min(len(list.Rows), limit)
 	table := KeyTable{More: len(list.Rows) - shown, Since: list.Since.UTC(), Caveats: list.Caveats()}
 	for _, row := range list.Rows[:shown] {
-		table.Rows = append(table.Rows, KeyRow{Row: row, In: c.named(row.ProjectID), Status: row.State(time.Now())})
+		table.Rows = append(table.Rows, KeyRow{Row: row, In: c.projectByID(row.ProjectID), Status: row.State(time.Now())})
 	}
 	return table
 }

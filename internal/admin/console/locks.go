@@ -56,17 +56,17 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	projects := data.choosePage(c.projectsByLocks(stored), stored)
 
 	// Contended locks and exact matches are read by name, because they may not be among the first locks of their project.
-	recent := audit.Query{Classes: []audit.Class{audit.Unchanged}, Since: time.Now().Add(-contention), Limit: maxRefusals}
+	recent := audit.Query{Classes: []audit.Class{audit.Unchanged}, Since: time.Now().Add(-contentionWindow), Limit: maxRefusals}
 	refused := refusedByLock(h.find(ctx, recent).Entries)
-	wanted := mostRefused(refused, mask.Name(search))
+	extra := mostRefused(refused, mask.Name(search))
 	if data.Elsewhere {
 		exact, err := c.findEverywhere(ctx, search, stored.ids[:stored.holding])
-		wanted = append(wanted, exact[:min(len(exact), maxRows)]...)
+		extra = append(extra, exact[:min(len(exact), maxRows)]...)
 		data.More = len(exact) > maxRows
 		data.ListProblem = cmp.Or(data.ListProblem, err)
 	}
 
-	rows, done := splitMarks(c.readLocks(ctx, &data, projects, wanted))
+	rows, done := splitMarks(c.readLocks(ctx, &data, projects, extra))
 	c.addDemand(rows, refused)
 
 	// Sort before addTTLs, so that the most urgent rows get their TTL first if time runs out. Sort again afterwards,
@@ -101,18 +101,18 @@ func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID 
 
 // readLocks returns the first locks of each project, and those of the wanted locks that are held. It notes the store's
 // errors and latency in data.
-func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uuid.UUID, wanted []store.LockID) []Row {
+func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uuid.UUID, extra []store.LockID) []Row {
 	ctx, cancel := context.WithTimeout(ctx, c.StoreTimeout)
 	defer cancel()
 
 	data.Projects = make([]projectState, len(projects))
-	pages := make([][]Row, len(wanted))
+	pages := make([][]Row, len(extra))
 	var all sync.WaitGroup
 	all.Go(func() { data.Problem = c.Store.Ping(ctx) })
 	for i, id := range projects {
 		all.Go(func() { data.Projects[i] = c.readProject(ctx, id, data.Search, "") })
 	}
-	for i, lock := range wanted {
+	for i, lock := range extra {
 		all.Go(func() { pages[i] = c.read(ctx, lock) })
 	}
 	all.Wait()
@@ -166,11 +166,11 @@ func (c *Console) read(ctx context.Context, id store.LockID) []Row {
 		return nil
 	}
 
-	d, err := c.ask(ctx, id.Project, lockcore.Command{Op: lockcore.Read, Key: key})
+	d, err := c.peek(ctx, id.Project, lockcore.Command{Op: lockcore.Read, Key: key})
 	if err != nil || !d.Lease.Held() {
 		return nil
 	}
-	return []Row{{Project: c.named(id.Project), Key: key, Lease: Lease{Result: d.Lease, At: d.At}}}
+	return []Row{{Project: c.projectByID(id.Project), Key: key, Lease: Lease{Result: d.Lease, At: d.At}}}
 }
 
 // mostRefused returns the locks with the most refused requests, among those whose names start with prefix.

@@ -67,8 +67,8 @@ func TestPacer_KeepsResultsForTenSecondsButNoErrors(t *testing.T) {
 		}
 		p.wantStarts(t, 0, 13, 17, 21)
 
-		time.Sleep(reportLife)
-		if n := p.kept.Len(); n != 0 {
+		time.Sleep(reportTTL)
+		if n := p.cache.Len(); n != 0 {
 			t.Errorf("%d results are still in memory, want none", n)
 		}
 	})
@@ -84,8 +84,8 @@ func TestPacer_RefusesWhatWouldWaitTooLong(t *testing.T) {
 		}
 
 		pages.Wait()
-		if took := time.Since(p.began); took > longestWait+2*time.Second || !errors.Is(errors.Join(errs...), errManyReports) {
-			t.Errorf("20 pages took %s, and got %v; want the last ones refused after %s", took, errs, longestWait)
+		if took := time.Since(p.began); took > maxReportWait+2*time.Second || !errors.Is(errors.Join(errs...), errManyReports) {
+			t.Errorf("20 pages took %s, and got %v; want the last ones refused after %s", took, errs, maxReportWait)
 		}
 	})
 }

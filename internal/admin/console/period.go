@@ -55,10 +55,10 @@ func parsePeriod(id string) (p Period, ok bool) {
 }
 
 // latest returns the last n periods up to now, the oldest first. The function of is hourOf or dayOf.
-func latest(n int, of func(time.Time) Period, now time.Time) []Period {
+func latest(n int, periodOf func(time.Time) Period, now time.Time) []Period {
 	periods := make([]Period, n)
 	for i := n - 1; i >= 0; i-- {
-		periods[i] = of(now)
+		periods[i] = periodOf(now)
 		now = periods[i].Start.Add(-time.Second)
 	}
 	return periods

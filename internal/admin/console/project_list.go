@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	listTimeout = time.Minute
-	listPause   = 20              // a listing is reused this many times as long as it took, to keep the store's load low
-	listFresh   = 5 * time.Second // age from which pages say how old the list is
+	listTimeout     = time.Minute
+	listReuseFactor = 20              // a listing is reused this many times as long as it took, to keep the store's load low
+	listFresh       = 5 * time.Second // age from which pages say how old the list is
 )
 
 var (
@@ -66,13 +66,13 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 		p.running = &listing{done: make(chan struct{})}
 		go p.read(lister, p.running) //nolint:gosec // read says why it doesn't use ctx
 	}
-	wanted := cmp.Or(p.running, p.last)
+	newest := cmp.Or(p.running, p.last)
 	last := p.last
 	p.mu.Unlock()
 
 	select {
-	case <-wanted.done:
-		return wanted
+	case <-newest.done:
+		return newest
 	case <-ctx.Done():
 		return cmp.Or(last, &listing{err: errSlowList})
 	}
@@ -101,7 +101,7 @@ func (p *projectList) read(lister store.ProjectLister, l *listing) {
 	l.holding = len(holding)
 	l.err = err
 	if err == nil {
-		l.expires = time.Now().Add(min(listPause*time.Since(l.started), listTimeout))
+		l.expires = time.Now().Add(min(listReuseFactor*time.Since(l.started), listTimeout))
 	}
 
 	p.mu.Lock()

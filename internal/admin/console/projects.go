@@ -76,7 +76,7 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	data.First = from == 0
 	for _, p := range listed[from:end] {
 		sum := Sum{Counts: p.used.Counts, Credits: p.used.Credits}
-		data.Rows = append(data.Rows, ProjectRow{Project: c.named(p.id), Tile: Tile{Sum: sum}})
+		data.Rows = append(data.Rows, ProjectRow{Project: c.projectByID(p.id), Tile: Tile{Sum: sum}})
 	}
 	c.addPolicies(r.Context(), &data)
 
@@ -102,7 +102,7 @@ func (c *Console) matchingProjects(ctx context.Context, data *projectsData) []li
 	seen := make(map[uuid.UUID]bool, expected)
 	filter := spelling.Fold(data.Name)
 	add := func(id uuid.UUID, used *usage.Row) {
-		if !seen[id] && (filter == "" || c.named(id).matches(filter)) {
+		if !seen[id] && (filter == "" || c.projectByID(id).matches(filter)) {
 			listed = append(listed, listedProject{id, used})
 		}
 		seen[id] = true
@@ -120,8 +120,8 @@ func (c *Console) matchingProjects(ctx context.Context, data *projectsData) []li
 
 // addPolicies adds the plan, the state, the limits and the quotas to each row.
 func (c *Console) addPolicies(ctx context.Context, data *projectsData) {
-	ownMonths := c.usage() // apart from the page's usage, so that a failure leaves the other columns filled
-	ownMonths.Problem = data.Usage.Problem
+	billingUsage := c.usage() // apart from the page's usage, so that a failure leaves the other columns filled
+	billingUsage.Problem = data.Usage.Problem
 
 	for i := range data.Rows {
 		row := &data.Rows[i]
@@ -136,15 +136,15 @@ func (c *Console) addPolicies(ctx context.Context, data *projectsData) {
 		own := periods[slices.IndexFunc(periods, func(p Period) bool { return p.ID == data.Period.ID })]
 		row.Tile = newTile(own, row.Sum, project.Limits)
 		if row.Dates != "" && (row.Quota != nil || row.CreditQuota != nil) {
-			row.readOwnMonth(ctx, ownMonths, own, project.Limits)
+			row.readBillingMonth(ctx, billingUsage, own, project.Limits)
 		}
 	}
-	data.Usage.addCaveats(ownMonths.Caveats)
+	data.Usage.addCaveats(billingUsage.Caveats)
 }
 
-// readOwnMonth compares the quotas with the project's own month. The other columns keep the calendar month, so that
+// readBillingMonth compares the quotas with the project's own month. The other columns keep the calendar month, so that
 // rows can be compared.
-func (row *ProjectRow) readOwnMonth(ctx context.Context, u *Usage, month Period, limits policy.Limits) {
+func (row *ProjectRow) readBillingMonth(ctx context.Context, u *Usage, month Period, limits policy.Limits) {
 	days := u.read(ctx, usage.Query{Project: row.ID, Since: month.Start, Until: month.End, By: usage.ByDay})
 	tile := newTile(month, sumOf(days, month), limits)
 	row.Quota = tile.Quota

@@ -185,7 +185,7 @@ func differences(before, after map[string]any) string {
 
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		was, is := memberText(before[name]), memberText(after[name])
+		was, is := fieldText(before[name]), fieldText(after[name])
 		switch {
 		case was == is:
 		case before[name] == nil:
@@ -197,7 +197,7 @@ func differences(before, after map[string]any) string {
 	return strings.Join(parts, ", ")
 }
 
-func memberText(value any) string {
+func fieldText(value any) string {
 	switch value := value.(type) {
 	case nil:
 		return "none"

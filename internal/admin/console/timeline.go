@@ -11,12 +11,12 @@ import (
 
 // A timeline covers the latest maxPeriods leases, and at least shortestTimeline.
 const (
-	shortestTimeline = 10 * time.Second
-	maxPeriods       = 12
+	minTimelineSpan = 10 * time.Second
+	maxPeriods      = 12
 )
 
-// thinnestBar is the minimum width of a Bar, in percent. It keeps short leases visible.
-const thinnestBar = 0.5
+// minBarWidth is the minimum width of a Bar, in percent. It keeps short leases visible.
+const minBarWidth = 0.5
 
 // Timeline is a drawing of who held a lock when. Positions are percentages of its width.
 type Timeline struct {
@@ -45,7 +45,7 @@ func (t Timeline) Latest() []Bar {
 // newTimeline lays out the latest leases up to now, and the refusals among the events. all has the oldest lease first.
 func newTimeline(all []*ownership.Period, events []*audit.Entry, now time.Time) Timeline {
 	all = all[max(0, len(all)-maxPeriods):]
-	past := shortestTimeline
+	past := minTimelineSpan
 	if len(all) > 0 {
 		past = max(past, now.Sub(all[0].Start))
 	}
@@ -56,8 +56,8 @@ func newTimeline(all []*ownership.Period, events []*audit.Entry, now time.Time) 
 		if lease.Ending == ownership.NotEnded {
 			end = now
 		}
-		x := min(t.position(lease.Start), 100-thinnestBar)
-		t.Bars = append(t.Bars, Bar{Period: *lease, X: x, Width: max(t.position(end)-x, thinnestBar), Ticks: t.ticks(lease.Renewals)})
+		x := min(t.position(lease.Start), 100-minBarWidth)
+		t.Bars = append(t.Bars, Bar{Period: *lease, X: x, Width: max(t.position(end)-x, minBarWidth), Ticks: t.ticks(lease.Renewals)})
 	}
 
 	var refused []time.Time

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	fewestBars = 16 // a chart of fewer steps has space on its left, so that its bars aren't too wide
-	mostBars   = 75
-	mostTicks  = 5
+	minBars  = 16 // a chart of fewer steps has space on its left, so that its bars aren't too wide
+	maxBars  = 75
+	maxTicks = 5
 )
 
 // TitledChart is a chart with its heading.
@@ -62,7 +62,7 @@ func (p plot) charts(hasTimes bool) []TitledChart {
 // chart draws a bar for each step, and shades the space before them if that time wasn't read. The shaded part isn't to scale,
 // because it could leave no space for the bars.
 func (p plot) chart(label string, series []Series, values func(*report.Step) []int64) Chart {
-	space := max(0, fewestBars-len(p.steps))
+	space := max(0, minBars-len(p.steps))
 	if p.unread != nil {
 		space = max(space, (len(p.steps)+2)/3) // a quarter of the chart, for its label
 	}
@@ -123,7 +123,7 @@ func stepColumns(v view, steps []report.Step, values func(*report.Step) []int64)
 
 // tickInterval returns a round multiple of a step's length, so that a few of the steps get a tick.
 func tickInterval(length time.Duration, steps int) time.Duration {
-	shortest := length * time.Duration(max(steps, fewestBars)) / mostTicks
+	shortest := length * time.Duration(max(steps, minBars)) / maxTicks
 	for _, minutes := range []time.Duration{5, 10, 15, 30, 60, 120, 180, 360, 720} {
 		if every := minutes * time.Minute; every >= shortest && every%length == 0 {
 			return every

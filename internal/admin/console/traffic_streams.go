@@ -60,8 +60,8 @@ func (c *Console) streamTable(v view, a *answer, table report.Table) *StreamTabl
 	}
 
 	for _, row := range streams.Rows {
-		shown, only := c.namedRow(v, a, v.by(), row.Label)
-		if only != nil {
+		shown, rowView := c.namedRow(v, a, v.by(), row.Label)
+		if rowView != nil {
 			shown.Events = a.inSpan(v).only(v.by(), row.Label).streamsPath()
 		}
 		t.Rows = append(t.Rows, withStreams(shown, &row.Streams, columns))

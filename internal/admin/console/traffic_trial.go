@@ -49,7 +49,7 @@ func trialHeaders(limit report.Limit) []Header {
 }
 
 func (c *Console) showTrial(data *trafficData, v view, a *answer) {
-	if data.Trial.Obstacle = a.obstacle; a.obstacle != nil {
+	if data.Trial.Obstacle = a.outcomeErr; a.outcomeErr != nil {
 		return
 	}
 

@@ -26,15 +26,15 @@ const moreRows = "more"
 func (v view) get(name string) string { return url.Values(v).Get(name) }
 func (v view) has(name string) bool   { return url.Values(v).Has(name) }
 
-func (v view) filters() url.Values { return filledIn(url.Values(v), auditlog.TrafficFilters) }
+func (v view) filters() url.Values { return nonEmptyValues(url.Values(v), auditlog.TrafficFilters) }
 func (v view) by() report.By       { return cmp.Or(report.By(v.get("by")), report.ByEndpoint) }
 func (v view) order() report.Order { return cmp.Or(report.Order(v.get("sort")), report.OrderRequests) }
 
 func (v view) rows() int {
 	if v.has("rows") {
-		return mostRows
+		return expandedRows
 	}
-	return firstRows
+	return defaultRows
 }
 
 // hasFixedStart reports whether the view names the time at which its span begins, and not a duration like 1h.
@@ -81,8 +81,8 @@ func (v view) without(names ...string) view {
 	return other
 }
 
-// showing returns a view with the same filters and the same order, but other rows.
-func (v view) showing(by report.By) view {
+// groupedBy returns a view with the same filters and the same order, but other rows.
+func (v view) groupedBy(by report.By) view {
 	return v.without("rows", "try", "per_minute").with("by", string(by))
 }
 
@@ -91,17 +91,17 @@ func (v view) during(start, end time.Time) view {
 	return v.with("since", start.UTC().Format(report.MinuteLayout)).with("until", end.UTC().Format(report.MinuteLayout))
 }
 
-// closer returns the view that breaks down what the filters select: by project or, for one project, by what is left.
-func (v view) closer() view {
+// drillDown returns the view that breaks down what the filters select: by project or, for one project, by what is left.
+func (v view) drillDown() view {
 	switch {
 	case !v.has("project"):
-		return v.showing(report.ByProject)
+		return v.groupedBy(report.ByProject)
 	case !v.has("endpoint"):
-		return v.showing(report.ByEndpoint)
+		return v.groupedBy(report.ByEndpoint)
 	case !v.has("key") && !v.has("user"):
-		return v.showing(report.ByKey)
+		return v.groupedBy(report.ByKey)
 	}
-	return v.showing(report.ByStatus)
+	return v.groupedBy(report.ByStatus)
 }
 
 // key is the same for all views that need the same report.

@@ -135,7 +135,7 @@ func TestPages_ShowNoSumsWhileUsageIsUnreadable(t *testing.T) {
 func TestChart_KeepsBarsAndLimitInView(t *testing.T) {
 	columns := []Column{{Values: []int64{950, 1}}, {Values: []int64{0, 0}}}
 	chart := newChart("", trafficSeries, columns, 1100, "limit")
-	if small := chart.Bars[0].Parts[1]; chart.Grid[0].Text != "1.2k" || small.Height != thinnestPart || small.Y < chart.Limit.Y || chart.Limit.Y <= 0 {
+	if small := chart.Bars[0].Parts[1]; chart.Grid[0].Text != "1.2k" || small.Height != minPartHeight || small.Y < chart.Limit.Y || chart.Limit.Y <= 0 {
 		t.Errorf("got %+v, limit %+v", chart, chart.Limit)
 	}
 	if far := newChart("", trafficSeries, columns, 1e6, "limit"); far.Limit != nil || far.Note != "limit: 1,000,000 (off the chart)" {
