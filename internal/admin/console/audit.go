@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	pageEvents   = 100 // events on one page
+	pageEvents   = 100 // events per page
 	minuteLayout = "2006-01-02 15:04"
 )
 
@@ -21,14 +21,14 @@ type auditData struct {
 	Form     Form
 	Invalid  error
 	History  *History
-	Events   []EventRow // the latest first
+	Events   []EventRow // newest first
 	Older    string     // path of the page with older events; empty if there are none
 	Omitted  OmittedRequests
 	Coverage string
-	Command  string // command line that exports all events of this search
+	Command  string // CLI command that exports all matching events
 }
 
-// audit serves the search form of the audit history, with a page of the events that match.
+// audit serves the audit search form and one page of matching events.
 func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	values, err := adminapi.ParseQuery(r.URL.RawQuery, auditlog.Parameters...)
 	filters := nonEmptyValues(values, auditlog.Filters)
@@ -58,8 +58,8 @@ func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, http.StatusOK, "audit", data)
 }
 
-// auditQuery returns the query for one page. Without filters, it finds the latest events. all has all parameters of the
-// request, of which it uses the limit and the cursor.
+// auditQuery builds the query for one page of results, taking the limit and cursor from the request's full parameters,
+// all. With no filters, the query matches the latest events.
 func (c *Console) auditQuery(filters, all url.Values) (audit.Query, error) {
 	values := url.Values{"limit": {cmp.Or(all.Get("limit"), strconv.Itoa(pageEvents))}, "cursor": {all.Get("cursor")}}
 	maps.Copy(values, filters)
@@ -69,7 +69,7 @@ func (c *Console) auditQuery(filters, all url.Values) (audit.Query, error) {
 	return auditlog.ParseQuery(values, c.Policy())
 }
 
-// exportCommand returns the command line for a search, or "" if it has no filters.
+// exportCommand returns the CLI command that exports the events matching filters, or "" if there are no filters.
 func exportCommand(filters url.Values) string {
 	if len(filters) == 0 {
 		return ""

@@ -14,10 +14,10 @@ import (
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// maxFound is how many projects, keys and jobs a search shows. Each kind has this limit.
+// maxFound is the maximum number of search results shown in each category, such as projects, keys or jobs.
 const maxFound = 10
 
-// SearchResults has what a search has found besides locks.
+// SearchResults holds all search results other than locks.
 type SearchResults struct {
 	Projects []Project
 	Keys     KeyTable
@@ -25,16 +25,16 @@ type SearchResults struct {
 	Requests foundRequests
 }
 
-// foundRequests are the latest events with an id, of each project.
+// foundRequests holds each project's latest events that match an id.
 type foundRequests struct {
 	Rows    []EventRow
-	More    bool // true if the history may have others
+	More    bool // true if the history may contain more matches
 	Omitted OmittedRequests
 	Problem error // why the history can't be read
 }
 
-// findByName returns the projects, keys and jobs whose name or id contains a text, in any letter case, and the
-// requests that have the text as an id.
+// findByName returns the projects, keys and jobs whose name or id contains text, ignoring case, along with the requests
+// whose id is text.
 func (c *Console) findByName(ctx context.Context, text string) (found SearchResults) {
 	if text == "" {
 		return found
@@ -64,7 +64,7 @@ func (c *Console) findLatestRequests(ctx context.Context, id string) foundReques
 	return found
 }
 
-// findProjects searches the policy, which is the only source of names.
+// findProjects searches only the policy, since no other source has project names.
 func (c *Console) findProjects(text string) []Project {
 	var found []Project
 	folded := spelling.Fold(text)
@@ -94,7 +94,7 @@ func (c *Console) findJobs(ctx context.Context, text string) jobsData {
 	})
 }
 
-// matching returns a new slice with the items whose name contains a text, in any letter case. Exact matches come first.
+// matching returns a new slice of the items whose name contains text, ignoring case. Exact matches come first.
 func matching[T any](all []T, text string, nameOf func(T) string) (found []T) {
 	lower := strings.ToLower(text)
 	for _, item := range all {

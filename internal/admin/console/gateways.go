@@ -7,10 +7,10 @@ import (
 	"github.com/project-locks/gateway/internal/admin/status"
 )
 
-// Fleet is the list of gateways, as one page knows it.
+// Fleet is the list of gateways shown on a page.
 type Fleet struct {
 	status.Fleet
-	Alone bool // true if the gateways share no list, so only this one is known
+	Alone bool // true if there is no shared list, so only this gateway is known
 }
 
 func (c *Console) gateways(w http.ResponseWriter, r *http.Request) {

@@ -14,7 +14,7 @@ const maxKeys = 50
 type KeyTable struct {
 	Rows    []KeyRow
 	More    int       // number of keys that aren't shown
-	Since   time.Time // keys that weren't used since then are missing
+	Since   time.Time // keys not used since this time are omitted
 	Caveats []string  // other reasons why keys may be missing
 	Problem error     // why the list can't be read
 }
@@ -26,15 +26,15 @@ type KeyRow struct {
 	Status string
 }
 
-// allKeys returns the keys of all projects. Callers share the list, so they must not change its rows.
+// allKeys returns the keys of all projects. The list is shared, so callers must not modify its rows.
 func (c *Console) allKeys(ctx context.Context) (keys.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
 	return c.keyList.Get(struct{}{}, func() (keys.List, error) { return c.Keys(ctx) })
 }
 
-// usedKeys returns the table of one project's keys, the most recently used first. A page lists each key once, so the uses
-// of issued keys are added to those instead.
+// usedKeys returns a table of one project's keys, most recently used first. To avoid listing a key twice, it omits the
+// keys in issued and records their last use there instead.
 func (c *Console) usedKeys(list keys.List, issued []IssuedKey) KeyTable {
 	list.Rows = slices.DeleteFunc(list.Rows, func(row keys.Row) bool {
 		i := slices.IndexFunc(issued, func(key IssuedKey) bool { return key.ID == row.KeyID })
@@ -56,7 +56,7 @@ func (k *IssuedKey) addUse(row keys.Row) {
 	}
 }
 
-// keyTable returns the first keys of a list, up to a limit.
+// keyTable returns a table of the first limit keys in list.
 func (c *Console) keyTable(list keys.List, limit int) KeyTable {
 	shown := min(len(list.Rows), limit)
 	table := KeyTable{More: len(list.Rows) - shown, Since: list.Since.UTC(), Caveats: list.Caveats()}
@@ -66,7 +66,7 @@ func (c *Console) keyTable(list keys.List, limit int) KeyTable {
 	return table
 }
 
-// lastUse returns the last use of a key, or the zero time.
+// lastUse returns when the key was last used, or the zero time if that is unknown.
 func lastUse(row keys.Row) time.Time {
 	if row.LastUsed == nil {
 		return time.Time{}

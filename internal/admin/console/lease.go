@@ -7,13 +7,13 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// A lease is overdue when overduePercent of its TTL has passed. Holders normally renew after a third.
+// A lease is overdue once overduePercent of its TTL has elapsed. Holders normally renew after a third of the TTL.
 const overduePercent = 60
 
 // A lease with a TTL up to shortTTL is expected to be renewed. The holder of a longer one may never intend to renew it.
 const shortTTL = time.Minute
 
-// Lease is a current lease.
+// Lease is a snapshot of a lock's current lease.
 type Lease struct {
 	lockcore.Result
 	At  time.Time     // when the lease was read, on the store's clock
@@ -54,8 +54,7 @@ func (l Lease) Overdue() bool {
 // Ended reports whether the lease has ended, but the lock isn't free yet.
 func (l Lease) Ended() bool { return !l.Reserved() && !l.At.Before(l.ExpiresAt) }
 
-// learnTTL takes the TTL from an event that acquired or renewed this lease, and reports whether e is such an event.
-// e may be nil.
+// learnTTL sets l.TTL from e if e acquired or renewed this lease, and reports whether it did so. e may be nil.
 func (l *Lease) learnTTL(e *audit.Entry) bool {
 	if e == nil || !e.Extends() || e.FencingToken != l.FencingToken {
 		return false

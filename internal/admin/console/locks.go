@@ -19,43 +19,43 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// Limits on what a list of locks reads and shows.
+// Limits on how much the lock list reads and shows.
 const (
-	maxProjects  = 20   // projects on one page
-	pageLocks    = 50   // locks that are read in each project
-	maxContended = 20   // locks with the most refusals, which are read in addition
-	maxRows      = 100  // locks that are shown
-	maxRefusals  = 1000 // events that are read to count refusals
+	maxProjects  = 20   // projects per page
+	pageLocks    = 50   // locks read per project
+	maxContended = 20   // extra locks read because they have the most refusals
+	maxRows      = 100  // locks shown
+	maxRefusals  = 1000 // events read to count refusals
 )
 
-// locksData is a list of the locks of several projects.
+// locksData is a lock list that spans several projects.
 type locksData struct {
 	Search  string
 	Problem error         // why the store is unavailable
-	Latency time.Duration // duration of the slowest read; 0 without projects
+	Latency time.Duration // duration of the slowest read; 0 if there are no projects
 	History *History
 
 	Projects    []projectState
-	From, Next  int           // positions of this page and the next among all projects; Next is 0 on the last page
+	From, Next  int           // offsets of this page and the next in the project list; Next is 0 on the last page
 	ListProblem error         // why projects may be missing
-	ListAge     time.Duration // age of the list of projects; 0 if it's fresh
+	ListAge     time.Duration // age of the project list; 0 if it's fresh
 	Elsewhere   bool          // true if projects on other pages hold locks
 	Held        int64         // number of locks and marks in all projects
 
-	Rows, Done []Row // locks, and marks of finished jobs
+	Rows, Done []Row // held locks and job completion marks, respectively
 	More       bool  // true if these projects have locks that aren't shown
-	Unread     bool  // true if the locks of a project couldn't be read
+	Unread     bool  // true if some project's locks couldn't be read
 }
 
-// readLockList reads the locks whose names start with a text, in a page of projects. A lock with exactly that name is
-// found in any project.
+// readLockList reads the locks whose names start with search, for one page of projects. Exact matches are included from
+// every project.
 func (c *Console) readLockList(ctx context.Context, search string, from int) locksData {
 	h := c.history()
 	data := locksData{Search: search, From: from, History: h}
 	stored := c.listProjects(ctx)
 	projects := data.choosePage(c.projectsByLocks(stored), stored)
 
-	// Contended locks and exact matches are read by name, because they may not be among the first locks of their project.
+	// Read contended locks and exact matches by name, since they may not be on their project's first page of locks.
 	recent := audit.Query{Classes: []audit.Class{audit.Unchanged}, Since: time.Now().Add(-contentionWindow), Limit: maxRefusals}
 	refused := refusedByLock(h.find(ctx, recent).Entries)
 	extra := mostRefused(refused, mask.Name(search))
@@ -82,8 +82,8 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	return data
 }
 
-// choosePage returns the projects of this page, and notes in data what the page leaves out. all starts with the
-// projects that hold locks.
+// choosePage returns the projects on the current page and records the pagination state in data. Projects that hold
+// locks must come first in all.
 func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID {
 	data.From = min(max(data.From, 0), len(all))
 	end := min(data.From+maxProjects, len(all))
@@ -99,8 +99,8 @@ func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID 
 	return all[data.From:end]
 }
 
-// readLocks returns the first locks of each project, and those of the wanted locks that are held. It notes the store's
-// errors and latency in data.
+// readLocks returns each project's first page of locks, plus any locks in extra that are held. It records store errors
+// and latency in data.
 func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uuid.UUID, extra []store.LockID) []Row {
 	ctx, cancel := context.WithTimeout(ctx, c.StoreTimeout)
 	defer cancel()
@@ -124,20 +124,19 @@ func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uui
 		data.Latency = max(data.Latency, p.Latency)
 	}
 
-	rows := map[store.LockID]Row{} // removes the locks that were read twice
+	rows := map[store.LockID]Row{} // deduplicates locks that were read twice
 	for _, row := range slices.Concat(pages...) {
 		rows[row.id()] = row
 	}
 	return slices.Collect(maps.Values(rows))
 }
 
-// exactFirst returns an order that puts the locks with exactly this name first, and sorts by urgency otherwise.
+// exactFirst returns a comparison function that puts exact matches for name first and otherwise sorts by urgency.
 func exactFirst(name string) func(a, b Row) int {
 	return func(a, b Row) int { return cmp.Or(compareBool(b.Key == name, a.Key == name), byUrgency(a, b)) }
 }
 
-// byUrgency puts the locks that other clients want first. Next come those whose holder may have crashed, and then
-// those that have been held longest.
+// byUrgency sorts contended locks first, then those whose holder may have crashed, then those held longest.
 func byUrgency(a, b Row) int {
 	return cmp.Or(
 		cmp.Compare(b.Waiting, a.Waiting),

@@ -12,24 +12,25 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// plotMinutes is how many minutes the plot of the quota shows.
+// plotMinutes is the number of minutes in the lock quota chart.
 const plotMinutes = 60
 
-// Minute is the use of a project's quota for locks in one minute.
+// Minute is a project's lock quota usage during one minute.
 type Minute struct {
 	Start   time.Time
 	Used    int64 // requests that counted against the quota
 	Refused int64 // requests over the quota
 }
 
-// projectMinute is the key under which the use of a quota in a past minute is cached.
+// projectMinute is the cache key for a project's quota usage in a past minute.
 type projectMinute struct {
 	project uuid.UUID
 	start   int64 // Unix seconds
 }
 
-// readMinutes returns a project's minutes of the last hour, given its latest events. In a busy project, those don't cover
-// the hour. For each earlier minute, it reads only the last few events, which record how much of the quota was used.
+// readMinutes returns a project's per-minute lock quota usage for the last hour, based on its latest events. For a busy
+// project, those events don't cover the whole hour, so it also reads the last few events of each earlier minute, which
+// record how much of the quota was used.
 func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID, latest audit.Page) []Minute {
 	current := time.Now().Truncate(time.Minute)
 	minutes := make([]Minute, plotMinutes)
@@ -37,12 +38,12 @@ func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID
 		m := &minutes[i]
 		m.Start = current.Add(time.Duration(i-plotMinutes+1) * time.Minute)
 		end := audit.Position{UnixNano: m.Start.Add(time.Minute).UnixNano()}
-		if end.UnixNano > latest.Next.UnixNano { // the latest events reach back into this minute
+		if end.UnixNano > latest.Next.UnixNano { // latest covers at least part of this minute
 			m.count(latest.Entries)
 			continue
 		}
 
-		// A past minute no longer changes, so its use of the quota is read once and then cached.
+		// Usage in a past minute can't change, so read it once and cache it.
 		id := projectMinute{project, m.Start.Unix()}
 		if !c.quotaUse.Contains(id) && h.hasTime() {
 			sample := *m
@@ -56,8 +57,8 @@ func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID
 	return minutes
 }
 
-// count adds the requests that began and ended in this minute. A request that spans two minutes may record the quota
-// of the other one.
+// count adds the requests that both began and ended in this minute. It skips requests that span two minutes, since they
+// may report the other minute's quota.
 func (m *Minute) count(events []*audit.Entry) {
 	for _, e := range events {
 		if e.Time.Before(m.Start) || e.End().Sub(m.Start) >= time.Minute {
@@ -70,7 +71,7 @@ func (m *Minute) count(events []*audit.Entry) {
 	}
 }
 
-// minuteChart draws the minutes. For the current minute it uses quota, which comes from the store.
+// minuteChart plots lock quota usage per minute. The current minute's value is taken from quota, which was read from the store.
 func minuteChart(minutes []Minute, quota Quota) Chart {
 	minutes[plotMinutes-1].Used = quota.Used
 

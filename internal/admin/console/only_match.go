@@ -10,19 +10,19 @@ import (
 	"github.com/project-locks/gateway/internal/audit/requestid"
 )
 
-// matches returns the number of things that a search has found. All events with the id count as one, because they share a page.
+// matches returns the number of search results. All matching events count as one result because they share a page.
 func (d *searchData) matches() int {
 	f := &d.Found
 	return len(f.Projects) + len(f.Keys.Rows) + len(f.Jobs.Rows) + min(1, len(f.Requests.Rows)) + len(d.Rows) + len(d.Done)
 }
 
-// mayLackLocks reports whether locks that should be on this page couldn't be read, or didn't fit.
+// mayLackLocks reports whether locks may be missing from the page because they couldn't be read or didn't fit.
 func (d *searchData) mayLackLocks() bool {
 	return d.Problem != nil || d.ListProblem != nil || d.Unread || d.More
 }
 
-// onlyMatch returns the path of the page of an exact match. It returns "" if anything else matches, or if a part of the
-// search has failed, because the reader has to see that.
+// onlyMatch returns the path to redirect to if the only search result is an exact match. It returns "" if there are
+// other results or part of the search failed, since the user needs to see that.
 func (d *searchData) onlyMatch() string {
 	f := &d.Found
 	hasFailed := d.mayLackLocks() || cmp.Or(f.Keys.Problem, f.Jobs.Problem, f.Requests.Problem) != nil
@@ -41,11 +41,12 @@ func (d *searchData) onlyMatch() string {
 	case len(f.Requests.Rows) > 0:
 		return requestsPath(f.Requests.Rows, d.Search)
 	}
-	return "" // the text is only a part of a name, or it's the id of a key, which has no page
+	return "" // a partial match, or a key id (keys don't have their own page)
 }
 
-// requestsPath returns the path of the page with these events. It has the id that has matched, and not the whole of a
-// pasted error. It's "" if the text has the ids of different requests, or an id that a path can't carry.
+// requestsPath returns the path of the request page for events. The path contains only the matching id, since text may
+// be an entire pasted error message. It returns "" if text contains ids of different requests or the id can't be used
+// in a path.
 func requestsPath(events []EventRow, text string) string {
 	for _, id := range events[0].IDs() {
 		lacksID := func(e EventRow) bool { return !requestid.Matches(id, e.IDs()...) }

@@ -19,21 +19,21 @@ type overviewData struct {
 	locksData
 	Notices  []health.Notice
 	Critical string // title of the first critical notice; may be empty
-	Failures string // sentence about recent failures; may be empty
+	Failures string // one-sentence summary of recent failures; may be empty
 
-	Above, Below []health.Notice // the Notices before and after Failures
+	Above, Below []health.Notice // Notices shown above and below Failures
 
 	Usage    *Usage
 	LastDay  Sum
 	Traffic  Chart
 	Fleet    Fleet
 	Forwards bool // false if the gateway serves only locks
-	HasLocks bool // false leaves out the figures for locks
+	HasLocks bool // whether to show lock statistics
 	MoreRows bool // true if there are more locks than the overview shows
 }
 
-// overview serves the console's home page: what needs attention, the traffic, and the most urgent locks. With the
-// parameters of a search, it serves the search instead.
+// overview serves the console's home page, which shows notices, traffic and the most urgent locks. If the request has
+// search parameters, it serves search results instead.
 func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	if query := r.URL.Query(); query.Has("q") || query.Has("from") {
 		c.search(w, r)
@@ -70,7 +70,7 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 	return data
 }
 
-// addNotices puts the critical notices above the sentence about failures, and the others below it.
+// addNotices puts critical notices above the failure summary and the rest below it.
 func (data *overviewData) addNotices(notices []health.Notice) {
 	data.Notices = notices
 	if len(notices) > 0 && notices[0].Severity == health.Critical {
@@ -89,13 +89,13 @@ func (data *overviewData) addNotices(notices []health.Notice) {
 // forwards reports whether the gateway may forward requests.
 func (c *Console) forwards() bool { return c.AuditForwarded() != "" }
 
-// addTraffic adds the sums of the hours, and decides whether the page is about locks too. The locks have to be read first.
+// addTraffic adds the hourly totals and decides whether to show lock statistics. Call it after the locks have been read.
 func (data *overviewData) addTraffic(rows []usage.Row, hours []Period, isDev bool) {
 	all := sumOf(rows, Period{Start: hours[0].Start, End: hours[len(hours)-1].End})
 	hasAsked := all.LockRequests+all.LockLimited > 0
 	hasSome := data.Held > 0 || len(data.Rows)+len(data.Done) > 0
 	isUnknown := data.Problem != nil || data.ListProblem != nil || data.Unread
-	isNewcomer := isDev && all.Requests == 0 // the empty list of locks leads to the start page
+	isNewcomer := isDev && all.Requests == 0 // the empty lock list links to the start page
 	data.HasLocks = !data.Forwards || hasAsked || hasSome || isUnknown || isNewcomer
 
 	data.LastDay = data.Usage.shownSum(rows, last24Hours(hours[len(hours)-1].Start))

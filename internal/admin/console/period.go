@@ -11,7 +11,7 @@ const hourLayout = "2006-01-02T15"
 
 // Period is a span of whole hours, in UTC.
 type Period struct {
-	ID, Name   string // the period as a URL has it, and as a page shows it
+	ID, Name   string // URL form and display form of the period
 	Start, End time.Time
 }
 
@@ -19,7 +19,7 @@ func (p Period) contains(t time.Time) bool { return !t.Before(p.Start) && t.Befo
 
 func (p Period) isDay() bool { return p.ID == "today" || p.ID == "yesterday" }
 
-// tick returns the text below the period's bar. Most bars have none.
+// tick returns the axis label for the period's bar. Most bars have none.
 func (p Period) tick() string {
 	isDay := p.End.Sub(p.Start) == day
 	switch {
@@ -43,7 +43,7 @@ func dayOf(t time.Time) Period {
 	return Period{start.Format(time.DateOnly), start.Format("Mon 2 Jan"), start, start.Add(day)}
 }
 
-// parsePeriod reads the ID of an hour or a day.
+// parsePeriod parses the ID of an hour or a day.
 func parsePeriod(id string) (p Period, ok bool) {
 	if t, err := time.Parse(hourLayout, id); err == nil {
 		return hourOf(t), true
@@ -54,7 +54,7 @@ func parsePeriod(id string) (p Period, ok bool) {
 	return Period{}, false
 }
 
-// latest returns the last n periods up to now, the oldest first. The function of is hourOf or dayOf.
+// latest returns the last n periods up to now, oldest first. periodOf is either hourOf or dayOf.
 func latest(n int, periodOf func(time.Time) Period, now time.Time) []Period {
 	periods := make([]Period, n)
 	for i := n - 1; i >= 0; i-- {

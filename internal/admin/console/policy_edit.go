@@ -12,13 +12,13 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// maxEditedPolicy is the size in bytes up to which a page may parse the policy file.
+// maxEditedPolicy is the size in bytes of the largest policy file that a page will parse.
 const maxEditedPolicy = 256 << 10
 
-// PolicyEdit is a change to the policy file. It's zero if the file is large, or written in a way that a few pasted
-// lines can't change, such as with braces or anchors.
+// PolicyEdit is a suggested change to the policy file. It's zero if the file is too large or can't be edited by pasting
+// a few lines, for example because it uses YAML flow style or anchors.
 type PolicyEdit struct {
-	Line    int  // the line to replace or to insert below, starting at 1; 0 for an empty file
+	Line    int  // 1-based line to replace or insert after; 0 for an empty file
 	Replace bool // true to replace the line, false to insert below it
 	Text    string
 }
@@ -37,8 +37,8 @@ func setLimit(text string, project uuid.UUID, field string, quota int64) PolicyE
 		edit = setValue(document.Content[0], keys, quota)
 	}
 
-	// Apply the edit and parse the result, to be sure that it works. YAML nodes don't say where they end, so the edit's
-	// line can be wrong after a value that has several lines.
+	// Verify the edit by applying it and parsing the result. YAML nodes don't record where they end, so the line number
+	// can be wrong after a multi-line value.
 	edited, err := policy.Parse("", []byte(edit.apply(text)))
 	if edit.Text == "" || err != nil || explain(edited, project, field).Value != strconv.FormatInt(quota, 10) {
 		return PolicyEdit{}
@@ -46,7 +46,7 @@ func setLimit(text string, project uuid.UUID, field string, quota int64) PolicyE
 	return edit
 }
 
-// setValue returns the edit that sets the value at a path of keys below a mapping.
+// setValue returns the edit that sets the value at the given key path within mapping.
 func setValue(mapping *yaml.Node, keys []string, quota int64) PolicyEdit {
 	isBlock := mapping.Kind == yaml.MappingNode && mapping.Style&yaml.FlowStyle == 0
 	if !isBlock || len(keys) == 0 {
@@ -66,7 +66,7 @@ func setValue(mapping *yaml.Node, keys []string, quota int64) PolicyEdit {
 	return setValue(value, keys[1:], quota)
 }
 
-// lookUp returns an entry of a mapping, or nil. It ignores letter case, as the policy does for project ids.
+// lookUp returns the named entry in mapping, or nil. It ignores case, as the policy does for project ids.
 func lookUp(mapping *yaml.Node, name string) (key, value *yaml.Node) {
 	for pair := range slices.Chunk(mapping.Content, 2) {
 		if strings.EqualFold(pair[0].Value, name) {
@@ -84,7 +84,7 @@ func lastLine(n *yaml.Node) int {
 	return lastLine(n.Content[len(n.Content)-1])
 }
 
-// nested returns a line for each key, each indented further, with the value after the last.
+// nested formats keys as nested YAML mappings, one key per line, and assigns value to the innermost key.
 func nested(keys []string, indent int, value int64) string {
 	lines := make([]string, len(keys))
 	for i, key := range keys {
@@ -96,7 +96,7 @@ func nested(keys []string, indent int, value int64) string {
 // apply returns the text of the policy file after the edit.
 func (e PolicyEdit) apply(text string) string {
 	lines := strings.Split(text, "\n")
-	end := min(e.Line, len(lines)) // YAML may count more lines, because it also breaks at some Unicode characters
+	end := min(e.Line, len(lines)) // the YAML parser may count more lines, since it also recognizes Unicode line breaks
 	kept := end
 	if e.Replace {
 		kept--

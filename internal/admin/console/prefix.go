@@ -14,13 +14,13 @@ func root(r *http.Request) string {
 	}
 
 	prefix, found := strings.CutSuffix(sent.EscapedPath(), r.URL.EscapedPath())
-	if !found || strings.HasPrefix(prefix, "//") { // a link with two slashes would name another host
+	if !found || strings.HasPrefix(prefix, "//") { // a link starting with // would point to another host
 		return ""
 	}
 	return prefix
 }
 
-// RedirectPrefix redirects a request for only the path prefix, such as /ops, to the overview at /ops/. A ServeMux would
+// RedirectPrefix redirects a request for the bare path prefix, such as /ops, to the overview at /ops/. A ServeMux would
 // redirect it to /, which is the host app's home page.
 func RedirectPrefix(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -19,8 +19,8 @@ import (
 
 const (
 	listTimeout     = time.Minute
-	listReuseFactor = 20              // a listing is reused this many times as long as it took, to keep the store's load low
-	listFresh       = 5 * time.Second // age from which pages say how old the list is
+	listReuseFactor = 20              // to limit store load, a listing is cached for this multiple of the time it took
+	listFresh       = 5 * time.Second // pages show the list's age once it's older than this
 )
 
 var (
@@ -28,13 +28,13 @@ var (
 	errSlowList = errors.New("the store is still listing them")
 )
 
-// listing is one attempt to list the store's projects. That may read the whole store, so all pages share one listing.
-// It continues even if the page that started it stops waiting.
+// listing is one attempt to list the store's projects. It may scan the whole store, so all pages share it, and it keeps
+// running even if the page that started it stops waiting.
 type listing struct {
 	done    chan struct{} // closed when the other fields are set
-	ids     []uuid.UUID   // all projects, those that hold locks first
+	ids     []uuid.UUID   // all projects, starting with those that hold locks
 	holding int           // number of projects that hold locks
-	locks   int64         // number of locks that they hold
+	locks   int64         // total number of held locks
 	err     error
 	started time.Time
 	expires time.Time
@@ -54,7 +54,7 @@ type projectList struct {
 	last, running *listing // the last finished listing and the running one; either may be nil
 }
 
-// get returns a fresh listing. If ctx ends before that is ready, it returns the last one.
+// get returns a fresh listing, or the previous one if ctx is done first.
 func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *listing {
 	if lister == nil {
 		return &listing{err: errNoList}
@@ -78,8 +78,8 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 	}
 }
 
-// read fills in a listing. It doesn't use the page's context, not even for its values, because an app built on Fiber
-// reuses that context for another request.
+// read populates l. It doesn't use the request's context, even for its values, because Fiber apps reuse that context
+// for other requests.
 func (p *projectList) read(lister store.ProjectLister, l *listing) {
 	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
 	defer cancel()
@@ -136,7 +136,7 @@ func (c *Console) projectsByLocks(stored *listing) []uuid.UUID {
 	})
 }
 
-// isProject reports whether the policy, the store, usage or the history knows a project with this id.
+// isProject reports whether id appears as a project in the policy, the store, the usage records or the audit history.
 func (c *Console) isProject(ctx context.Context, id uuid.UUID) bool {
 	if slices.Contains(c.Policy().IDs(), id) || slices.Contains(c.projectsByLocks(c.listProjects(ctx)), id) {
 		return true

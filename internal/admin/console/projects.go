@@ -23,7 +23,7 @@ type projectsData struct {
 	Periods    []Period
 	Period     Period
 	Month      string // the month, like 2026-11; empty if Period is a day
-	Name, Sort string // the query parameters name and sort
+	Name, Sort string // values of the "name" and "sort" query parameters
 	Usage      *Usage
 	Rows       []ProjectRow
 	HasCredits bool   // true if the list has a column for credits
@@ -41,10 +41,10 @@ type ProjectRow struct {
 	Suspended bool
 	Removed   bool
 	Denied    bool // true if the policy refuses all of the project's requests
-	Unread    bool // true if the project has a month of its own, whose usage can't be read
+	Unread    bool // true if usage for the project's custom billing month can't be read
 }
 
-// projects serves a page of the list of projects, with their usage in the chosen billing period.
+// projects serves one page of the project list, with each project's usage in the selected billing period.
 func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	data := projectsData{Periods: billingPeriods(1, time.Now()), Name: strings.TrimSpace(query.Get("name")), Sort: query.Get("sort"), Usage: c.usage()}
@@ -83,15 +83,15 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, http.StatusOK, "projects", data)
 }
 
-// listedProject has what the list needs to order a project. It's small, because a view has one for every project, and a
-// ProjectRow only for those on its page.
+// listedProject holds just enough to sort the project list. It's kept small because each request builds one for every
+// project, whereas ProjectRows are built only for the current page.
 type listedProject struct {
 	id   uuid.UUID
-	used *usage.Row // shared with other views
+	used *usage.Row // shared with other requests
 }
 
-// matchingProjects returns the projects that match the name filter, the busiest first. It ends with the projects that are
-// in the policy or the store, but had no requests in the period.
+// matchingProjects returns the projects that match the name filter, busiest first. Projects that are in the policy or
+// the store but had no requests in the period come last.
 func (c *Console) matchingProjects(ctx context.Context, data *projectsData) []listedProject {
 	active := data.Usage.read(ctx, usage.Query{Since: data.Period.Start, Until: data.Period.End, By: usage.ByProject})
 	inPolicy := c.Policy().IDs()
@@ -118,9 +118,9 @@ func (c *Console) matchingProjects(ctx context.Context, data *projectsData) []li
 	return listed
 }
 
-// addPolicies adds the plan, the state, the limits and the quotas to each row.
+// addPolicies fills in each row's plan, state, limits and quotas.
 func (c *Console) addPolicies(ctx context.Context, data *projectsData) {
-	billingUsage := c.usage() // apart from the page's usage, so that a failure leaves the other columns filled
+	billingUsage := c.usage() // separate from data.Usage, so that a failure doesn't blank the other columns
 	billingUsage.Problem = data.Usage.Problem
 
 	for i := range data.Rows {
@@ -142,8 +142,8 @@ func (c *Console) addPolicies(ctx context.Context, data *projectsData) {
 	data.Usage.addCaveats(billingUsage.Caveats)
 }
 
-// readBillingMonth compares the quotas with the project's own month. The other columns keep the calendar month, so that
-// rows can be compared.
+// readBillingMonth recomputes the row's quota usage over the project's own billing month. The other columns still use
+// the calendar month so that rows are comparable.
 func (row *ProjectRow) readBillingMonth(ctx context.Context, u *Usage, month Period, limits policy.Limits) {
 	days := u.read(ctx, usage.Query{Project: row.ID, Since: month.Start, Until: month.End, By: usage.ByDay})
 	tile := newTile(month, sumOf(days, month), limits)
@@ -152,7 +152,8 @@ func (row *ProjectRow) readBillingMonth(ctx context.Context, u *Usage, month Per
 	row.Unread = u.Problem != nil
 }
 
-// matches reports whether the name contains a text, or the id starts with it. The text comes from [spelling.Fold].
+// matches reports whether folded is a substring of the project's name or a prefix of its id. The caller must normalize
+// it with [spelling.Fold].
 func (p Project) matches(folded string) bool {
 	return strings.Contains(spelling.Fold(p.Name), folded) || strings.HasPrefix(p.ID.String(), folded)
 }

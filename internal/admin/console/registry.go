@@ -23,9 +23,9 @@ const (
 
 var errRegistryDown = errors.New("the gateway's last attempt to read it failed; the Gateways page shows why")
 
-// Registration is what the registry knows about a project, besides its entry.
+// Registration holds a project's keys and change history from the registry.
 type Registration struct {
-	Keys     []IssuedKey // the live ones first
+	Keys     []IssuedKey // valid keys first
 	MoreKeys int         // number of keys that aren't shown
 	Changes  ChangeList
 	Problem  error // why the changes can't be read
@@ -35,13 +35,13 @@ type Registration struct {
 type IssuedKey struct {
 	registry.Key
 	Adopted  bool
-	Status   string     // ok, expired or revoked, and whether it's still tried
-	LastUsed *time.Time // nil if no use is known
+	Status   string     // "ok", "expired" or "revoked", plus ", still tried" if clients keep sending an invalid key
+	LastUsed *time.Time // nil if the key has no recorded use
 }
 
-// ChangeList has the latest changes of a project and its keys.
+// ChangeList holds the latest changes to a project and its keys.
 type ChangeList struct {
-	Rows []ChangeRow // the latest first
+	Rows []ChangeRow // newest first
 	More int         // number of older changes
 }
 
@@ -51,7 +51,7 @@ type ChangeRow struct {
 	Text string
 }
 
-// readRegistration returns nothing if the gateway has no registry.
+// readRegistration reads a project's keys and changes from the registry. It returns the zero value if there is no registry.
 func (c *Console) readRegistration(ctx context.Context, project uuid.UUID) (r Registration) {
 	if c.Registry == nil {
 		return r
@@ -69,7 +69,7 @@ func (c *Console) readRegistration(ctx context.Context, project uuid.UUID) (r Re
 	return r
 }
 
-// issuedKeys leaves out the revocations of signed keys, which the list of used keys has.
+// issuedKeys returns the keys with their status. It omits revoked signed keys, which appear in the table of used keys.
 func issuedKeys(all []registry.Key) (keys []IssuedKey) {
 	for _, key := range all {
 		status := "ok"
@@ -88,8 +88,8 @@ func issuedKeys(all []registry.Key) (keys []IssuedKey) {
 	return keys
 }
 
-// readChanges reads all of a project's changes, because each has only the new state, and is described by how that
-// differs from the one before.
+// readChanges returns a project's latest changes. It has to read all of them, because a change stores only the new
+// state and must be compared with the previous state to describe it.
 func (c *Console) readChanges(ctx context.Context, project uuid.UUID) (list ChangeList, err error) {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
@@ -116,13 +116,13 @@ func (c *Console) readChanges(ctx context.Context, project uuid.UUID) (list Chan
 	}
 }
 
-// pastState is a project's state after some of its changes.
+// pastState tracks a project's state while its changes are replayed.
 type pastState struct {
-	entry map[string]any          // members of its JSON; nil while it isn't registered
-	keys  map[string]registry.Key // its keys that aren't revoked, by id
+	entry map[string]any          // JSON fields of the project's entry; nil while it isn't registered
+	keys  map[string]registry.Key // unrevoked keys, by id
 }
 
-// apply applies the next change, and describes it.
+// apply applies the next change and returns its description.
 func (p *pastState) apply(change registry.Change) string {
 	if change.Key != nil {
 		return p.applyKey(*change.Key)
@@ -160,7 +160,7 @@ func (p *pastState) applyKey(key registry.Key) string {
 	return "Issued " + key.ID
 }
 
-// describeKeyChange describes a new expiry. An adopted key may also have got another label, role or permissions.
+// describeKeyChange describes a change to a key's expiry or, for an adopted key, to its label, role or permissions.
 func describeKeyChange(before, after registry.Key) string {
 	var parts []string
 	if !after.ExpiresAt.Equal(before.ExpiresAt) {
@@ -178,7 +178,7 @@ func describeKeyChange(before, after registry.Key) string {
 	return "Set " + after.ID + " to " + strings.Join(parts, ", ")
 }
 
-// differences returns a text like `plan: pro (was free), max_leases: none (was 5)`.
+// differences describes the changed fields, for example `plan: pro (was free), max_leases: none (was 5)`.
 func differences(before, after map[string]any) string {
 	all := maps.Clone(before)
 	maps.Copy(all, after)

@@ -6,7 +6,7 @@ import "net/http"
 type Start struct {
 	URL     string // URL of the public listener
 	Key     string // a service-role key
-	Program string // path of the gateway program, quoted for a shell
+	Program string // shell-quoted path of the gateway binary
 }
 
 // start serves the start page. The page shows a key and needs no login, so only browsers on the same machine get it.

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// A timeline covers the latest maxPeriods leases, and at least shortestTimeline.
+// A timeline shows the latest maxPeriods leases and spans at least minTimelineSpan.
 const (
 	minTimelineSpan = 10 * time.Second
 	maxPeriods      = 12
@@ -18,10 +18,10 @@ const (
 // minBarWidth is the minimum width of a Bar, in percent. It keeps short leases visible.
 const minBarWidth = 0.5
 
-// Timeline is a drawing of who held a lock when. Positions are percentages of its width.
+// Timeline is a chart of a lock's holders over time. Positions are percentages of its width.
 type Timeline struct {
 	Start, End time.Time
-	Bars       []Bar     // the oldest first
+	Bars       []Bar     // oldest first
 	Refusals   []float64 // positions of the requests that were refused because another owner held the lock
 }
 
@@ -35,14 +35,15 @@ type Bar struct {
 // EndX returns where the bar ends.
 func (b Bar) EndX() float64 { return b.X + b.Width }
 
-// Latest returns the bars, the latest first.
+// Latest returns the bars, newest first.
 func (t Timeline) Latest() []Bar {
 	bars := slices.Clone(t.Bars)
 	slices.Reverse(bars)
 	return bars
 }
 
-// newTimeline lays out the latest leases up to now, and the refusals among the events. all has the oldest lease first.
+// newTimeline lays out the latest leases and the refusals in events on a timeline that ends at now. The leases must be
+// sorted oldest first.
 func newTimeline(all []*ownership.Period, events []*audit.Entry, now time.Time) Timeline {
 	all = all[max(0, len(all)-maxPeriods):]
 	past := minTimelineSpan
@@ -74,7 +75,7 @@ func (t Timeline) position(at time.Time) float64 {
 	return min(100, max(0, 100*float64(at.Sub(t.Start))/float64(t.End.Sub(t.Start))))
 }
 
-// ticks returns the positions of these moments, without those that would cover each other.
+// ticks converts times to positions, dropping any that would overlap the previous tick.
 func (t Timeline) ticks(moments []time.Time) []float64 {
 	const apart = 0.5 // minimum distance, in percent
 	var ticks []float64

@@ -6,14 +6,14 @@ import (
 	"github.com/project-locks/gateway/internal/audit/report"
 )
 
-// Timing says where a request has spent its time.
+// Timing is a breakdown of where a request spent its time.
 type Timing struct {
-	Text  string // empty if the event doesn't divide its duration
+	Text  string // empty if the event has no timing breakdown
 	Parts []TimingPart
 	Note  string
 }
 
-// TimingPart is a part of the bar of a Timing. Its position and its width are percentages.
+// TimingPart is one segment of a Timing's bar. X and Width are percentages.
 type TimingPart struct {
 	Series
 	X, Width float64

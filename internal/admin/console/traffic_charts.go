@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	minBars  = 16 // a chart of fewer steps has space on its left, so that its bars aren't too wide
+	minBars  = 16 // charts with fewer bars are padded on the left so that the bars aren't too wide
 	maxBars  = 75
 	maxTicks = 5
 )
@@ -27,14 +27,14 @@ var (
 	durationSeries = []Series{{"used", "p50"}, {"tail", "p95"}}
 )
 
-// plot is what the charts of a report are drawn from.
+// plot holds the data for a report's charts.
 type plot struct {
 	view   view
 	steps  []report.Step
-	unread *UnreadArea // nil if the report has its whole span; it has no width yet
+	unread *UnreadArea // nil if the report covers its whole time range; Width isn't set yet
 }
 
-// charts draws the requests by their result and, if the report has times, their durations.
+// charts returns a chart of requests by result and, if hasTimes is true, a chart of their durations.
 func (p plot) charts(hasTimes bool) []TitledChart {
 	steps := p.steps
 	if len(steps) == 0 {
@@ -59,12 +59,12 @@ func (p plot) charts(hasTimes bool) []TitledChart {
 	return []TitledChart{{requests, p.chart(requests, resultSeries, results)}, {durations, p.percentileChart(durations)}}
 }
 
-// chart draws a bar for each step, and shades the space before them if that time wasn't read. The shaded part isn't to scale,
-// because it could leave no space for the bars.
+// chart draws a bar for each step. Any unread time range is shown as a shaded area to the left of the bars. That area
+// isn't drawn to scale, because it could crowd out the bars.
 func (p plot) chart(label string, series []Series, values func(*report.Step) []int64) Chart {
 	space := max(0, minBars-len(p.steps))
 	if p.unread != nil {
-		space = max(space, (len(p.steps)+2)/3) // a quarter of the chart, for its label
+		space = max(space, (len(p.steps)+2)/3) // reserve a quarter of the chart so that the label fits
 	}
 
 	columns := append(make([]Column, space), stepColumns(p.view, p.steps, values)...)
@@ -75,12 +75,12 @@ func (p plot) chart(label string, series []Series, values func(*report.Step) []i
 	return chart
 }
 
-// percentileChart draws a bar up to each step's p95, which is darker up to its p50.
+// percentileChart draws each step's p95 as a bar, with the part below p50 in a darker shade.
 func (p plot) percentileChart(label string) Chart {
 	micros := func(ms report.MS) int64 { return int64(max(0, ms) * 1000) }
 	chart := p.chart(label, durationSeries, func(s *report.Step) []int64 { return []int64{micros(s.P50), micros(s.P95) - micros(s.P50)} })
 
-	// A chart's own texts are for counts.
+	// The default labels and tooltips show counts, so replace them with durations.
 	top := report.MS(chart.top) / 1000
 	chart.Grid[0].Text = top.String()
 	chart.Grid[1].Text = (top / 2).String()
@@ -93,7 +93,7 @@ func (p plot) percentileChart(label string) Chart {
 	return chart
 }
 
-// stepColumns returns a column for each step, which leads to the same view of only that step.
+// stepColumns returns a column for each step. Each column links to v narrowed to that step's time range.
 func stepColumns(v view, steps []report.Step, values func(*report.Step) []int64) (columns []Column) {
 	length := steps[0].End.Sub(steps[0].Start)
 	every := tickInterval(length, len(steps))
@@ -121,7 +121,8 @@ func stepColumns(v view, steps []report.Step, values func(*report.Step) []int64)
 	return columns
 }
 
-// tickInterval returns a round multiple of a step's length, so that a few of the steps get a tick.
+// tickInterval returns the interval between axis labels: a round multiple of the step length, chosen so that only a few
+// steps are labeled.
 func tickInterval(length time.Duration, steps int) time.Duration {
 	shortest := length * time.Duration(max(steps, minBars)) / maxTicks
 	for _, minutes := range []time.Duration{5, 10, 15, 30, 60, 120, 180, 360, 720} {
@@ -136,6 +137,6 @@ func tickInterval(length time.Duration, steps int) time.Duration {
 
 // stepText formats a whole number of minutes, hours or days.
 func stepText(length time.Duration) string {
-	text, _, _ := strings.Cut(display.Span(length), " 0 ") // like "5 min 0 s"
+	text, _, _ := strings.Cut(display.Span(length), " 0 ") // "5 min 0 s" becomes "5 min"
 	return text
 }

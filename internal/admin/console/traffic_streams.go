@@ -6,13 +6,13 @@ import (
 	"github.com/project-locks/gateway/internal/audit/report"
 )
 
-// StreamTable is the second table of the page Traffic, with the streams that have ended.
+// StreamTable is the Traffic page's second table, which summarizes streams that have ended.
 type StreamTable struct {
 	Note  string
 	Table *ReportTable
 }
 
-// streamColumn is a column of figures about streams.
+// streamColumn defines a column of stream statistics.
 type streamColumn struct {
 	name, hint string
 	isShown    bool
@@ -51,7 +51,7 @@ func (c *Console) streamTable(v view, a *answer, table report.Table) *StreamTabl
 	}
 
 	t := &ReportTable{Name: rowName(v.by())}
-	if v.by() != report.ByMinute { // all minutes are shown
+	if v.by() != report.ByMinute { // a by-minute table always shows every row
 		t.More = v.moreLink(len(streams.Rows), streams.Rest != nil)
 	}
 	columns := streamColumns(table.Shows.Times, &table.Total.Streams)
@@ -75,7 +75,7 @@ func (c *Console) streamTable(v view, a *answer, table report.Table) *StreamTabl
 	return &StreamTable{streams.Note, t}
 }
 
-// withStreams returns a row with its figures.
+// withStreams returns shown with a cell of stream statistics added for each column.
 func withStreams(shown ReportRow, s *report.Streams, columns []streamColumn) ReportRow {
 	for _, column := range columns {
 		cell := column.cell(s)

@@ -9,15 +9,15 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// TrialForm is the form that tries a limit.
+// TrialForm is the form for a dry run of a limit against recorded traffic.
 type TrialForm struct {
-	Fields        []string // the limits that can be tried
+	Fields        []string // limits that can be tested
 	Field, Number string
-	Kept          []Field // the other parameters, which the form has to send too
-	Obstacle      error   // why the events can't tell
+	Kept          []Field // the view's other parameters, submitted as hidden fields
+	Obstacle      error   // why the outcome can't be determined from the events
 }
 
-// trialForm returns nil unless the view tries a limit.
+// trialForm returns the dry-run form, or nil if v isn't a dry run.
 func (v view) trialForm() *TrialForm {
 	if !v.has("try") {
 		return nil
@@ -27,7 +27,7 @@ func (v view) trialForm() *TrialForm {
 	}
 }
 
-// trialFields returns the limits that the form offers. The URL can name one with any other period.
+// trialFields returns the limits offered in the form. A limit with any other period can be specified in the URL.
 func (v view) trialFields() []string {
 	fields := slices.Clone(report.LimitFields)
 	for _, field := range []string{limitdef.RequestsPerDay, limitdef.CallerPerDay, v.get("try")} {
@@ -73,8 +73,8 @@ func (c *Console) showTrial(data *trafficData, v view, a *answer) {
 	}
 }
 
-// kindOf returns what the name of a trial's row is. A caller is a user or a visitor, and a visitor's name is its address
-// or its network.
+// kindOf determines whether name, from a row of a dry run, is a project, a client address or a user. Per-caller limits
+// apply to both users and visitors, and visitors are identified by IP address or network.
 func kindOf(limit report.Limit, name string) report.By {
 	_, addressErr := netip.ParseAddr(name)
 	_, networkErr := netip.ParsePrefix(name)

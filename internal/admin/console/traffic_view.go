@@ -15,12 +15,12 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// view is the parameters of the page Traffic, without empty ones. Each link changes a few, and keeps the others.
+// view holds the Traffic page's non-empty query parameters. Each link on the page changes a few and preserves the rest.
 type view url.Values
 
 var viewParameters = append([]string{"by", "sort", "rows", "try", "per_minute"}, auditlog.TrafficFilters...)
 
-// moreRows is the only value of the parameter rows.
+// moreRows is the only valid value of the "rows" parameter.
 const moreRows = "more"
 
 func (v view) get(name string) string { return url.Values(v).Get(name) }
@@ -37,13 +37,13 @@ func (v view) rows() int {
 	return defaultRows
 }
 
-// hasFixedStart reports whether the view names the time at which its span begins, and not a duration like 1h.
+// hasFixedStart reports whether the "since" parameter is an absolute time rather than a duration such as 1h.
 func (v view) hasFixedStart() bool {
 	_, err := input.ParseDuration(strings.TrimSuffix(v.get("since"), " ago"))
 	return v.has("since") && err != nil
 }
 
-// checkChoices checks the parameters that have a list of values.
+// checkChoices validates the parameters that accept a fixed set of values.
 func (v view) checkChoices() error {
 	return cmp.Or(
 		checkChoice(v, "by", report.Bys), checkChoice(v, "sort", report.Orders),
@@ -63,7 +63,7 @@ func checkChoice[T ~string](v view, name string, choices []T) error {
 	return fmt.Errorf("%s must be one of %s", name, strings.Join(texts, ", "))
 }
 
-// with returns a copy in which a parameter has another value. An empty value removes it.
+// with returns a copy of v with the named parameter set to value. An empty value removes the parameter.
 func (v view) with(name, value string) view {
 	other := v.without(name)
 	if value != "" {
@@ -81,17 +81,18 @@ func (v view) without(names ...string) view {
 	return other
 }
 
-// groupedBy returns a view with the same filters and the same order, but other rows.
+// groupedBy returns a view with the same filters and sort order as v but the given grouping.
 func (v view) groupedBy(by report.By) view {
 	return v.without("rows", "try", "per_minute").with("by", string(by))
 }
 
-// during returns a view of whole minutes.
+// during returns v with its time range set to start and end, truncated to whole minutes.
 func (v view) during(start, end time.Time) view {
 	return v.with("since", start.UTC().Format(report.MinuteLayout)).with("until", end.UTC().Format(report.MinuteLayout))
 }
 
-// drillDown returns the view that breaks down what the filters select: by project or, for one project, by what is left.
+// drillDown returns a view that breaks down v's requests by project or, if v is already filtered by project, by the
+// next unfiltered dimension.
 func (v view) drillDown() view {
 	switch {
 	case !v.has("project"):
@@ -104,7 +105,7 @@ func (v view) drillDown() view {
 	return v.groupedBy(report.ByStatus)
 }
 
-// key is the same for all views that need the same report.
+// key returns the cache key for v's report. Views that need the same report have the same key.
 func (v view) key() string {
 	return url.Values(v.without("sort", "rows").with("by", string(v.by()))).Encode()
 }
@@ -113,15 +114,15 @@ func (v view) path() string {
 	return strings.TrimSuffix("/traffic?"+url.Values(v).Encode(), "?")
 }
 
-// eventsPath returns the path of the page with the events that the filters select.
+// eventsPath returns the path of the audit page that lists the events matching v's filters.
 func (v view) eventsPath() string {
 	filters := v.filters()
 	filters.Set("operation", audit.Forward)
 	return "/requests?" + filters.Encode()
 }
 
-// streamsPath returns the path of the page with the ends of the streams that the filters select. The filter operation
-// would leave out the streams that broke off.
+// streamsPath returns the path of the audit page that lists the end-of-stream events matching v's filters. It filters
+// by duration because the "operation" filter would miss interrupted streams.
 func (v view) streamsPath() string {
 	filters := v.filters()
 	filters.Set("longer_than", "1ms")
@@ -134,7 +135,7 @@ func (v view) command(q question) string {
 	switch {
 	case q.limit != nil:
 		rows = " --try-limit " + q.limit.String()
-	case v.has("sort") && q.By != report.ByMinute: // minutes are always in order
+	case v.has("sort") && q.By != report.ByMinute: // by-minute rows are always chronological
 		rows += " --sort " + string(v.order())
 	}
 	return "gateway traffic" + flagsOf(v.filters()) + rows + " --csv >traffic.csv"

@@ -12,18 +12,18 @@ import (
 const (
 	day = 24 * time.Hour
 
-	usageTimeout = 4 * time.Second // time limit for a page's reads of usage, and for each list
+	usageTimeout = 4 * time.Second // timeout for a page's usage reads, and for each read of jobs, keys or changes
 	chartHours   = 48
 	chartDays    = 35
 )
 
 var trafficSeries = []Series{{"used", "forwarded"}, {"failed", "failed at the API"}, {"locks", "lock requests"}, {"refused", "over a limit"}}
 
-// Usage is what one page knows about usage: what it couldn't read, and what the sums lack.
+// Usage reads usage on behalf of one page and collects any read error and caveats about incomplete totals.
 type Usage struct {
 	Problem error
 	Caveats []string
-	Began   time.Time // when counting began, if a read has reached further back; only the sums that this changes say so
+	Began   time.Time // when counting began, if a query started earlier than that; shown only with the affected totals
 
 	console  *Console
 	deadline time.Time
@@ -31,8 +31,8 @@ type Usage struct {
 
 func (c *Console) usage() *Usage { return &Usage{console: c, deadline: time.Now().Add(usageTimeout)} }
 
-// read returns the rows for a query, or none if usage can't be read. The rows are cached, so callers must not change them.
-// The query's times should be whole hours, so that the next refresh finds the result in the cache.
+// read returns the rows for q, or none if usage can't be read. The rows are cached, so callers must not modify them.
+// The times in q should be whole hours so that the next refresh hits the cache.
 func (u *Usage) read(ctx context.Context, q usage.Query) []usage.Row {
 	if u.Problem != nil {
 		return nil
@@ -56,15 +56,15 @@ func (u *Usage) addCaveats(caveats []string) {
 	}
 }
 
-// Sum is the usage of a period.
+// Sum is the total usage for a period.
 type Sum struct {
 	usage.Counts
 	Credits int64
 	Name    string // name of the period
-	Note    string // says so if counting began after the period's start
+	Note    string // caveat shown if counting began after the period started
 }
 
-// shownSum is sumOf, for a figure that a page shows.
+// shownSum is like sumOf but also sets Note for display.
 func (u *Usage) shownSum(rows []usage.Row, p Period) Sum {
 	sum := sumOf(rows, p)
 	switch {
@@ -77,7 +77,7 @@ func (u *Usage) shownSum(rows []usage.Row, p Period) Sum {
 	return sum
 }
 
-// sumOf adds up the rows of hours or days in a period.
+// sumOf adds up the hourly or daily rows that fall within p.
 func sumOf(rows []usage.Row, p Period) Sum {
 	sum := Sum{Name: p.Name}
 	for _, row := range rows {

@@ -13,9 +13,9 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-const maxRefusedClients = 10 // clients that a page lists
+const maxRefusedClients = 10 // clients listed on a lock's page
 
-// requester is the sender of a request for a lock.
+// requester identifies the sender of a lock request.
 type requester struct{ Name, KeyID, Client string }
 
 func requesterOf(e *audit.Entry) requester {
@@ -23,21 +23,21 @@ func requesterOf(e *audit.Entry) requester {
 	return requester{name, e.KeyID, e.Client}
 }
 
-// waitingClient is a client in the line of a lock.
+// waitingClient is a client in a lock's queue.
 type waitingClient struct {
 	store.Waiter
 	requester // zero if the history has none of its requests
 	Position  int
 }
 
-// refusedClient is a client that asked for the lock while another owner held it, and didn't get it later.
+// refusedClient is a client that was refused because the lock was held, and that never acquired it.
 type refusedClient struct {
 	requester
 	Times int
 	Last  time.Time
 }
 
-// readLine reads who waits for the lock. If it isn't held itself, it reads who waits for its slots.
+// readLine reads the lock's queue. If the lock itself isn't held, it reads the queue for the lock's slots instead.
 func (c *Console) readLine(ctx context.Context, data *lockData) {
 	if c.Lines == nil || data.Invalid != nil || data.Problem != nil {
 		return
@@ -45,7 +45,7 @@ func (c *Console) readLine(ctx context.Context, data *lockData) {
 
 	lock := store.LockID{Project: data.Project.ID, Key: data.Key}
 	if _, slot := slots.Split(lock.Key); slot == 0 && !data.Lease.Held() {
-		lock.Key = slots.Key(lock.Key, 1) // all waiters for slots can use slot 1, so its line has them all
+		lock.Key = slots.Key(lock.Key, 1) // every waiter can use slot 1, so its queue includes all of them
 		data.WaitsForSlots = true
 	}
 
@@ -56,7 +56,7 @@ func (c *Console) readLine(ctx context.Context, data *lockData) {
 	}
 }
 
-// nameWaiters adds what the history knows about the clients in the line, which has only their fingerprints.
+// nameWaiters identifies the waiting clients from the audit history, since the queue stores only their fingerprints.
 func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
 	if base, slot := slots.Split(data.Key); slot > 0 && len(data.Line) > 0 { // a request that got no slot is recorded under the base name
 		query := audit.Query{ProjectID: data.Project.ID.String(), LockKey: base, Classes: []audit.Class{audit.Unchanged}, Limit: maxLockEvents}
@@ -74,8 +74,8 @@ func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
 	}
 }
 
-// refusedClients returns the clients that were refused most often. A client that waits is also recorded as refused, so
-// the clients that are in the line, or got the lock, are left out.
+// refusedClients returns the most frequently refused clients. Waiting is also recorded as a refusal, so clients that
+// are queued or that acquired the lock are excluded.
 func refusedClients(events []*audit.Entry, line []waitingClient) []refusedClient {
 	waited := map[string]bool{}
 	for _, waiter := range line {

@@ -1,23 +1,23 @@
 'use strict'
-// Replaces the parts of the page marked with data-live every two seconds. All else works without this.
+// Refreshes the elements marked with data-live every two seconds. The console is usable without this script.
 
 const pause = document.getElementById('pause')
 const stale = document.getElementById('stale')
 let paused = false
 let refreshedAt = performance.now()
 
-// The overview's title shows critical notices, so that page is refreshed in a hidden tab too, but less often.
+// The overview's title shows critical notices, so it keeps refreshing in a background tab, though less often.
 const isOverview = document.getElementById('live-overview') !== null
 const hiddenIntervalMs = 30_000
 const isDue = () => !document.hidden || (isOverview && performance.now() - refreshedAt >= hiddenIntervalMs)
 
-// Nothing changes while a dialog is open or text is selected. A closed dialog returns the focus to its button,
-// so that has to stay.
+// Don't refresh while a dialog is open or text is selected. Closing a dialog returns focus to the button that opened
+// it, so that button must not be replaced.
 const isBusy = () => paused || document.querySelector(':popover-open') || isTextSelected(getSelection())
 const isTextSelected = selection => !selection.isCollapsed && selection.anchorNode.parentElement?.closest('[data-live]')
 
 /**
- * Replaces the content of a part. The focus moves to the same link or button in the new content.
+ * Replaces the children of part with those of fresh, and restores focus to the equivalent link or button.
  * @param {Element} part
  * @param {Element} fresh
  */
@@ -32,7 +32,7 @@ function replace(part, fresh) {
 }
 
 /**
- * Returns the elements in a part that have the same tag and the same target as a given one.
+ * Returns the elements within part that have the same tag name and href as element.
  * @param {Element} part
  * @param {Element} element
  * @returns {Element[]}
@@ -47,11 +47,11 @@ async function refresh() {
   refreshedAt = performance.now()
 
   try {
-    // A relative URL would inherit a password in the page's address, and fetch refuses that.
+    // A relative URL would inherit any credentials in the page's URL, which fetch rejects.
     const url = location.origin + (document.body.dataset.url || location.pathname + location.search)
     const response = await fetch(url, { signal: AbortSignal.timeout(10_000) })
     const page = new DOMParser().parseFromString(await response.text(), 'text/html')
-    const notice = page.getElementById('stale') // missing in a refusal, a proxy's error and a login page
+    const notice = page.getElementById('stale') // null if we got a rejection, a proxy error or a login page
     stale.hidden = notice !== null
     if (!notice || isBusy()) return
     for (const part of document.querySelectorAll('[data-live]')) {
@@ -83,7 +83,7 @@ function addCopyButton(text) {
   const button = document.createElement('button')
   button.textContent = 'Copy'
   button.addEventListener('click', async () => {
-    getSelection().selectAllChildren(text) // for browsers that only copy on secure pages
+    getSelection().selectAllChildren(text) // fallback for insecure pages, where the Clipboard API is unavailable
     await navigator.clipboard?.writeText(text.textContent)
     button.textContent = navigator.clipboard ? 'Copied' : 'Selected'
     setTimeout(() => { button.textContent = 'Copy' }, 2000)
@@ -95,7 +95,7 @@ function addCopyButton(text) {
 }
 
 /**
- * Makes a chart one stop for the Tab key. The arrow keys, Home and End move among the bars that are links.
+ * Makes a chart a single tab stop. The arrow keys, Home and End move between its linked bars.
  * @param {Element} chart
  */
 function addArrowKeys(chart) {
@@ -105,7 +105,7 @@ function addArrowKeys(chart) {
   const makeTabStop = stop => bars.forEach(bar => { bar.tabIndex = bar === stop ? 0 : -1 })
   makeTabStop(chart.querySelector('.selected a') ?? bars.at(-1))
 
-  // Browsers show a bar's tooltip only to a mouse, so the caption repeats it.
+  // Browsers show a bar's tooltip only on hover, so repeat it in the caption for keyboard users.
   const caption = document.createElement('span')
   caption.className = 'focused'
   chart.querySelector('figcaption').append(caption)
@@ -115,7 +115,7 @@ function addArrowKeys(chart) {
   })
 
   chart.addEventListener('keydown', event => {
-    if (event.altKey || event.ctrlKey || event.metaKey) return // the browser's own shortcuts
+    if (event.altKey || event.ctrlKey || event.metaKey) return // don't override browser shortcuts
 
     const current = bars.indexOf(event.target)
     const next = { ArrowLeft: current - 1, ArrowRight: current + 1, Home: 0, End: bars.length - 1 }[event.key]
@@ -127,7 +127,7 @@ function addArrowKeys(chart) {
 }
 
 /**
- * Adds the features that need JavaScript to new content.
+ * Adds copy buttons and keyboard navigation to newly loaded content.
  * @param {ParentNode} content
  */
 function enhance(content) {
