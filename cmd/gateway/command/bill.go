@@ -33,12 +33,14 @@ func checkLastMonth(now time.Time) error {
 }
 
 // hasEnded reports whether the period that was asked for had ended when the command began.
-func (f usageFlags) hasEnded() bool { return !f.asked.Until.IsZero() && !f.asked.Until.After(f.began) }
+func (f usageFlags) hasEnded() bool {
+	return !f.requested.Until.IsZero() && !f.requested.Until.After(f.startedAt)
+}
 
 // caveats returns the reasons why a response may be too low.
 func (f usageFlags) caveats(header http.Header) []string {
 	caveats := header.Values(usageapi.HeaderIncomplete)
-	if _, until := covered(header); f.hasEnded() && until.Before(f.asked.Until.Truncate(time.Second)) {
+	if _, until := coveredPeriod(header); f.hasEnded() && until.Before(f.requested.Until.Truncate(time.Second)) {
 		caveats = append(caveats, "By the gateway's clock, the period hasn't ended yet.")
 	}
 	return caveats
@@ -47,11 +49,11 @@ func (f usageFlags) caveats(header http.Header) []string {
 // checkExact returns the error of --strict, unless a response has all usage of exactly the span that was asked for.
 func (f usageFlags) checkExact(header http.Header) error {
 	switch {
-	case f.asked.Until.IsZero():
+	case f.requested.Until.IsZero():
 		return errors.New("--strict: the time range has no end; add --until, or use --month")
 	case !f.hasEnded():
-		return fmt.Errorf("--strict: the time range hasn't ended; run this again at %s UTC or later", f.asked.Until.UTC().Format(time.DateTime))
-	case coversMore(header, f.asked.Query):
+		return fmt.Errorf("--strict: the time range hasn't ended; run this again at %s UTC or later", f.requested.Until.UTC().Format(time.DateTime))
+	case coversMore(header, f.requested.Query):
 		return errors.New("--strict: the time range was widened to whole hours or days, so this is more than was asked for; " +
 			"give --since and --until as dates in UTC")
 	case len(f.caveats(header)) > 0:
@@ -63,14 +65,14 @@ func (f usageFlags) checkExact(header http.Header) error {
 // fetchSettled gets the rows. If the period has just ended, as when cron makes a bill at midnight, it waits until all
 // gateways have written it.
 func (f usageFlags) fetchSettled(ctx context.Context, fetch func(*[]usageapi.Row) (http.Header, error)) ([]usageapi.Row, http.Header, error) {
-	until := f.asked.Until
-	endsWithAnHour := usage.Hour.At(until).Start().Equal(until) // any other end is widened to an hour that is still running
+	until := f.requested.Until
+	endsOnTheHour := usage.Hour.At(until).Start().Equal(until) // any other end is widened to an hour that is still running
 
 	for {
 		var rows []usageapi.Row
 		header, err := fetch(&rows)
 
-		isSettling := f.hasEnded() && endsWithAnHour && time.Since(until) < settlingTime
+		isSettling := f.hasEnded() && endsOnTheHour && time.Since(until) < settlingTime
 		if err != nil || !isSettling || len(f.caveats(header)) == 0 {
 			return rows, header, err
 		}

@@ -62,7 +62,7 @@ func (p process) projectToFree(ctx context.Context, text string) (uuid.UUID, err
 		}
 	}
 
-	names, err := p.knownWith(ctx, file)
+	names, err := p.projectsForPolicy(ctx, file)
 	if err != nil {
 		return uuid.Nil, err
 	}

@@ -19,18 +19,18 @@ const registryTimeout = 30 * time.Second
 
 // knownProjects is what a command knows about projects: the policy file, and the registry if there is one.
 type knownProjects struct {
-	policy   *policy.Policy     // has the registered projects too, unless unseen is set
-	registry *registry.Registry // nil if none is set, or it can't be read
-	hasFile  bool               // whether a policy file is set
-	unseen   error              // why the registry can't be read
+	policy      *policy.Policy     // has the registered projects too, unless unseen is set
+	registry    *registry.Registry // nil if none is set, or it can't be read
+	hasFile     bool               // whether a policy file is set
+	registryErr error              // why the registry can't be read
 }
 
-// readKnown adds the registry that the settings name to their policy. It creates no file or table.
-func readKnown(ctx context.Context, settings configs.Settings) knownProjects {
-	return readKnownWith(ctx, settings, func() (changes.Storage, error) { return openRegistryReader(settings.Registry) })
+// loadProjects adds the registry that the settings name to their policy. It creates no file or table.
+func loadProjects(ctx context.Context, settings configs.Settings) knownProjects {
+	return loadProjectsWith(ctx, settings, func() (changes.Storage, error) { return openRegistryReader(settings.Registry) })
 }
 
-func readKnownWith(ctx context.Context, settings configs.Settings, open func() (changes.Storage, error)) knownProjects {
+func loadProjectsWith(ctx context.Context, settings configs.Settings, open func() (changes.Storage, error)) knownProjects {
 	k := knownProjects{policy: settings.Policy, hasFile: settings.Policy != nil}
 	if settings.Registry.Scheme == "" {
 		return k
@@ -48,17 +48,17 @@ func readKnownWith(ctx context.Context, settings configs.Settings, open func() (
 
 	switch {
 	case errors.Is(err, storeerr.ErrInUse):
-		k.unseen = fmt.Errorf("can't see the registry %s, because it's %w, usually its gateway", settings.Registry, storeerr.ErrInUse)
+		k.registryErr = fmt.Errorf("can't see the registry %s, because it's %w, usually its gateway", settings.Registry, storeerr.ErrInUse)
 	case err != nil:
-		k.unseen = fmt.Errorf("can't see the registry %s: %w", settings.Registry, err)
+		k.registryErr = fmt.Errorf("can't see the registry %s: %w", settings.Registry, err)
 	default:
 		k.policy = k.registry.Policy()
 	}
 	return k
 }
 
-// knownWith is like readKnown, for a command that reads a policy file by itself, and may lack the gateway's other settings.
-func (p process) knownWith(ctx context.Context, file *policy.Policy) (knownProjects, error) {
+// projectsForPolicy is like readKnown, for a command that reads a policy file by itself, and may lack the gateway's other settings.
+func (p process) projectsForPolicy(ctx context.Context, file *policy.Policy) (knownProjects, error) {
 	settings, err := configs.LoadStore(map[string]string{
 		"GATEWAY_REGISTRY":          p.environ["GATEWAY_REGISTRY"],
 		"GATEWAY_REGISTRY_MANAGERS": p.environ["GATEWAY_REGISTRY_MANAGERS"],
@@ -68,15 +68,15 @@ func (p process) knownWith(ctx context.Context, file *policy.Policy) (knownProje
 	}
 
 	settings.Policy = file
-	return readKnown(ctx, settings), nil
+	return loadProjects(ctx, settings), nil
 }
 
-// gaps returns a warning if the registry can't be read.
-func (k knownProjects) gaps() []string {
-	if k.unseen == nil {
+// unreadableWarnings returns a warning if the registry can't be read.
+func (k knownProjects) unreadableWarnings() []string {
+	if k.registryErr == nil {
 		return nil
 	}
-	return []string{k.unseen.Error() + "; so this leaves out its projects, suspensions and revocations, which gateway project show has"}
+	return []string{k.registryErr.Error() + "; so this leaves out its projects, suspensions and revocations, which gateway project show has"}
 }
 
 // findings returns the places where the policy file doesn't fit the registry, such as a plan that it has dropped.
@@ -89,5 +89,5 @@ func (k knownProjects) findings() (warnings []string) {
 
 // warnings returns the warnings about the policy file, by itself and together with the registry.
 func (k knownProjects) warnings() []string {
-	return slices.Concat(k.policy.Warnings(), k.gaps(), k.findings())
+	return slices.Concat(k.policy.Warnings(), k.unreadableWarnings(), k.findings())
 }

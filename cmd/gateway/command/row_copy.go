@@ -92,7 +92,7 @@ func (s *copySide) usageFile() string {
 // copyUsage copies the daily and monthly usage. A source that has none only gets a message, but one that can't be read
 // is an error. sourceFile is the source's usageFile.
 func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, progress io.Writer) error {
-	lacks, err := usage.Copy(ctx, from.UsageLocation(), to.UsageLocation())
+	caveats, err := usage.Copy(ctx, from.UsageLocation(), to.UsageLocation())
 	switch {
 	case errors.Is(err, usage.ErrNoUsage) && sourceFile != "":
 		fmt.Fprintf(progress, "warning: no usage was copied, because %s is missing or empty; a backup needs that file too. "+
@@ -105,8 +105,8 @@ func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, pr
 		fmt.Fprintln(progress, "copied the days and months of usage")
 	}
 
-	for _, lack := range lacks {
-		fmt.Fprintln(progress, "warning:", lack)
+	for _, caveat := range caveats {
+		fmt.Fprintln(progress, "warning:", caveat)
 	}
 	return nil
 }
