@@ -20,7 +20,7 @@ import (
 
 const defaultAdminAddress = "127.0.0.1:9090"
 
-// adminRoute is a JSON route of the admin listener, with the time that a command waits for it.
+// adminRoute is a JSON endpoint on the admin listener, along with its request timeout.
 type adminRoute struct {
 	path    string
 	timeout time.Duration
@@ -34,7 +34,7 @@ var (
 	usageRoute    = adminRoute{"usage", time.Minute}
 )
 
-// adminFlags are the flags that say which admin listener a command queries.
+// adminFlags holds the flags that select the admin listener to query.
 type adminFlags struct {
 	address, passwordFile string
 }
@@ -48,13 +48,13 @@ func addAdminFlags(flags *flag.FlagSet) *adminFlags {
 	return f
 }
 
-// url returns the listener's URL, with the password.
+// url returns the admin listener's URL, including the password.
 func (f *adminFlags) url(environ map[string]string) (*url.URL, error) {
 	return adminURL(cmp.Or(f.address, input.Clean(environ["GATEWAY_ADMIN_ADDR"]), defaultAdminAddress),
 		cmp.Or(f.passwordFile, input.Clean(environ["GATEWAY_ADMIN_PASSWORD_FILE"])))
 }
 
-// fetch gets a JSON route of the admin listener into result, and returns the response's headers.
+// fetch requests route from the admin listener, decodes the JSON body into result, and returns the response headers.
 func (p process) fetch(ctx context.Context, admin *adminFlags, route adminRoute, query url.Values, result any) (http.Header, error) {
 	base, err := admin.url(p.environ)
 	if err != nil {
@@ -72,14 +72,14 @@ func (p process) fetch(ctx context.Context, admin *adminFlags, route adminRoute,
 	return header, nil
 }
 
-// warnIncomplete prints what a response says that it lacks.
+// warnIncomplete prints each caveat about a result as a warning.
 func (p process) warnIncomplete(caveats []string) {
 	for _, caveat := range caveats {
 		fmt.Fprintln(p.stderr, "warning:", plain(caveat))
 	}
 }
 
-// adminError returns the error of a request to an admin listener as one line that is safe to print.
+// adminError formats the error from an admin request as a single line that is safe to print.
 func adminError(admin *url.URL, err error) error {
 	if errors.Is(err, adminapi.ErrPassword) {
 		return fmt.Errorf("%s: %w: specify its file with --password-file or GATEWAY_ADMIN_PASSWORD_FILE", admin.Host, err)
@@ -87,8 +87,8 @@ func adminError(admin *url.URL, err error) error {
 	return fmt.Errorf("%s: %s", admin.Host, plain(strings.Join(strings.Fields(err.Error()), " ")))
 }
 
-// queryFlag adds a flag that sets the query parameter of the same name, with underscores for hyphens. Giving the flag
-// twice is an error, since the second value would silently replace the first.
+// queryFlag defines a flag that sets the query parameter of the same name, with hyphens replaced by underscores.
+// Repeating the flag is an error, since the second value would silently replace the first.
 func queryFlag(flags *flag.FlagSet, query url.Values, name, usage string) {
 	parameter := strings.ReplaceAll(name, "-", "_")
 	flags.Func(name, usage, func(value string) error {
@@ -100,8 +100,8 @@ func queryFlag(flags *flag.FlagSet, query url.Values, name, usage string) {
 	})
 }
 
-// adminURL returns the URL of an admin listener, with the password. Errors quote neither argument, because either may
-// contain the password.
+// adminURL returns an admin listener's URL, including the password. Errors never quote the arguments, because either
+// one may contain the password.
 func adminURL(address, passwordFile string) (*url.URL, error) {
 	if !strings.Contains(address, "://") {
 		address = "http://" + address
@@ -118,7 +118,7 @@ func adminURL(address, passwordFile string) (*url.URL, error) {
 	}
 
 	text, err := input.ReadText(passwordFile)
-	// Leave the path out of the error: it may be the password itself, given in the wrong place.
+	// Omit the path from the error, in case the user passed the password itself by mistake.
 	if withPath, ok := errors.AsType[*fs.PathError](err); ok {
 		err = withPath.Err
 	}

@@ -12,14 +12,14 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// Gateways write their usage every 5 seconds, so the last seconds of a period arrive after its end.
+// Gateways flush usage every 5 seconds, so a period's totals are incomplete for a short while after it ends.
 const (
-	settlingTime  = 30 * time.Second // time after a period's end during which an incomplete response is asked for again
+	settlingTime  = 30 * time.Second // how long after a period ends to retry incomplete responses
 	settlingPause = 2 * time.Second
 )
 
-// checkLastMonth returns an error if a new month has begun in the zone of now, but not yet in UTC. The last month in
-// UTC is then the one that was billed a month ago.
+// checkLastMonth returns an error if a new month has begun in now's time zone but not yet in UTC. In that window,
+// "--month last" would select the month that was already billed.
 func checkLastMonth(now time.Time) error {
 	current := usage.Month.At(now)
 	year, month, _ := now.Date()
@@ -32,12 +32,12 @@ func checkLastMonth(now time.Time) error {
 		current.Start().Month(), current.End().In(now.Location()).Format("2006-01-02 15:04 MST"))
 }
 
-// hasEnded reports whether the period that was asked for had ended when the command began.
+// hasEnded reports whether the requested period had ended when the command started.
 func (f usageFlags) hasEnded() bool {
 	return !f.requested.Until.IsZero() && !f.requested.Until.After(f.startedAt)
 }
 
-// caveats returns the reasons why a response may be too low.
+// caveats returns the reasons why a response may undercount usage.
 func (f usageFlags) caveats(header http.Header) []string {
 	caveats := header.Values(usageapi.HeaderIncomplete)
 	if _, until := coveredPeriod(header); f.hasEnded() && until.Before(f.requested.Until.Truncate(time.Second)) {
@@ -46,7 +46,7 @@ func (f usageFlags) caveats(header http.Header) []string {
 	return caveats
 }
 
-// checkExact returns the error of --strict, unless a response has all usage of exactly the span that was asked for.
+// checkExact implements --strict. It returns an error unless the response is complete and covers exactly the requested period.
 func (f usageFlags) checkExact(header http.Header) error {
 	switch {
 	case f.requested.Until.IsZero():
@@ -62,11 +62,11 @@ func (f usageFlags) checkExact(header http.Header) error {
 	return nil
 }
 
-// fetchSettled gets the rows. If the period has just ended, as when cron makes a bill at midnight, it waits until all
-// gateways have written it.
+// fetchSettled fetches the usage rows. If the period just ended, as when a billing cron job runs at midnight, it
+// retries until every gateway has flushed its usage or settlingTime has passed.
 func (f usageFlags) fetchSettled(ctx context.Context, fetch func(*[]usageapi.Row) (http.Header, error)) ([]usageapi.Row, http.Header, error) {
 	until := f.requested.Until
-	endsOnTheHour := usage.Hour.At(until).Start().Equal(until) // any other end is widened to an hour that is still running
+	endsOnTheHour := usage.Hour.At(until).Start().Equal(until) // otherwise it's rounded up to include an unfinished hour
 
 	for {
 		var rows []usageapi.Row

@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// settingAdvice matches the end of a finding that says how to change a setting. It captures the setting's name.
+// settingAdvice matches the trailing "set NAME to ..." advice in a finding and captures NAME.
 var settingAdvice = regexp.MustCompile(`: set (?:its )?(\S+) to .*$`)
 
-// shortenRepeatedAdvice replaces advice that an earlier finding already gave with a reference to it. One Redis setting
-// can cause several findings. The lists are modified in place, and must be in the order in which they're printed.
+// shortenRepeatedAdvice replaces repeated advice with a reference to its first occurrence, since one Redis setting can
+// cause several findings. It modifies the lists in place. Pass them in the order they will be printed.
 func shortenRepeatedAdvice(lists ...[]string) {
 	given := map[string]bool{}
 	for _, findings := range lists {

@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/open"
 )
 
-// checkCertificates checks the certificate files, or the folder for the certificates of GATEWAY_DOMAINS. It never contacts
-// the authority, whose rate limits a check in every rollout would use up.
+// checkCertificates checks the certificate files or, with GATEWAY_DOMAINS, the ACME directory. It never contacts the
+// CA, because doing so on every rollout would exhaust the CA's rate limits.
 func checkCertificates(settings configs.Settings) (warnings []string, err error) {
 	switch {
 	case settings.TLSCert != "":

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// keyVariable is the environment variable with the credential for commands that use locks.
+// keyVariable is the environment variable that holds the credential for client commands.
 const keyVariable = "LOCKS_KEY"
 
 var errClientUnset = errors.New("LOCKS_URL or LOCKS_KEY is not set: with gateway dev, run: source gateway-data/env; " +
@@ -21,7 +21,7 @@ var errClientUnset = errors.New("LOCKS_URL or LOCKS_KEY is not set: with gateway
 // httpScheme matches the start of a valid LOCKS_URL. The clients check the rest.
 var httpScheme = regexp.MustCompile(`(?i)^https?://`)
 
-// lockClient returns a client for the gateway that the environment names.
+// lockClient returns a lock client configured from the environment.
 func (p process) lockClient() (*locks.Client, error) {
 	url, key, keyFile, err := p.clientSettings()
 	switch {
@@ -33,7 +33,7 @@ func (p process) lockClient() (*locks.Client, error) {
 	return locks.NewWithKeyFile(url, keyFile), nil
 }
 
-// clientSettings returns the gateway's URL, and either a key or the path of a file with one.
+// clientSettings returns the gateway's URL and either a key or the path of a key file.
 func (p process) clientSettings() (url, key, keyFile string, err error) {
 	for _, name := range []string{"LOCKS_URL", keyVariable, "LOCKS_KEY_FILE"} {
 		if err := input.CheckLiteral(input.Clean(p.environ[name])); err != nil {
@@ -47,13 +47,13 @@ func (p process) clientSettings() (url, key, keyFile string, err error) {
 	keyFile = input.Clean(p.environ["LOCKS_KEY_FILE"])
 
 	switch {
-	case url != "" && !httpScheme.MatchString(url): // don't quote it: it may be a key in the wrong variable
+	case url != "" && !httpScheme.MatchString(url): // don't echo the value: it may be a misplaced key
 		return "", "", "", errors.New("LOCKS_URL: must start with http:// or https://, as in http://localhost:8080")
 	case url != "" && key != "":
 		return url, key, "", nil
 	case url != "" && keyFile != "":
 		if _, err := os.Stat(keyFile); err != nil {
-			return "", "", "", fmt.Errorf("LOCKS_KEY_FILE: %w", errors.Unwrap(err)) // leave out the path: it may be a key in the wrong variable
+			return "", "", "", fmt.Errorf("LOCKS_KEY_FILE: %w", errors.Unwrap(err)) // omit the path: it may be a misplaced key
 		}
 		return url, "", keyFile, nil
 	case url != "" && p.environ["LOCK_FENCING_TOKEN"] != "":

@@ -9,18 +9,18 @@ import (
 	"github.com/project-locks/gateway/internal/text/shell"
 )
 
-// devEnv is what another terminal needs in order to use gateway dev.
+// devEnv holds the values that another terminal needs to use "gateway dev".
 type devEnv struct {
 	url, admin, key string
 	programFolder   string
 	programName     string
 }
 
-// devShell has the quick start in the syntax of one shell.
+// devShell holds the quick start templates for one shell.
 type devShell struct {
-	file   string // name of the script in the data folder
-	script string // format of that script: the URL, the key, the admin address, and the program's folder
-	usage  string // format of the instructions: the script's path, and the program's name
+	file   string // name of the script in the data directory
+	script string // script format string; takes the URL, key, admin address and program directory
+	usage  string // instructions format string; takes the script path and program name
 	quote  func(string) string
 }
 
@@ -36,7 +36,8 @@ var posixShell = devShell{
 	quote: shell.Quote,
 }
 
-// By default, Windows PowerShell refuses to run script files, and reads UTF-8 only after a byte order mark.
+// powerShell works around two Windows PowerShell defaults: it won't run script files, and it needs a byte order mark to
+// read a file as UTF-8.
 var powerShell = devShell{
 	file:   "env.ps1",
 	script: "\ufeff$env:LOCKS_URL = %s\n$env:LOCKS_KEY = %s\n$env:GATEWAY_ADMIN_ADDR = %s\n$env:PATH += ';' + %s\n",
@@ -49,9 +50,9 @@ var powerShell = devShell{
 	quote: shell.QuotePowerShell,
 }
 
-// write saves the scripts for an operating system in the data folder, and returns the instructions.
+// write saves the env scripts for the given operating system in the data directory and returns usage instructions.
 func (e devEnv) write(data, system string) (usage string, err error) {
-	usage, err = e.writeFor(posixShell, data) // Git Bash needs this one on Windows too
+	usage, err = e.writeFor(posixShell, data) // also needed on Windows, for Git Bash
 	if err == nil && system == "windows" {
 		return e.writeFor(powerShell, data)
 	}
@@ -59,7 +60,7 @@ func (e devEnv) write(data, system string) (usage string, err error) {
 }
 
 func (e devEnv) writeFor(s devShell, data string) (usage string, err error) {
-	file, err := os.CreateTemp(data, "env-*") // its mode is 0600
+	file, err := os.CreateTemp(data, "env-*") // created with mode 0600
 	if err != nil {
 		return "", err
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/internal/text/safecsv"
 )
 
-// eventColumns are the columns of the CSV, named like the members of the audit line. Scripts read them by position, so
-// a new one goes last.
+// eventColumns lists the CSV columns, named after the audit event's JSON fields. Scripts read them by position, so add
+// new columns at the end.
 var eventColumns = []string{
 	"request_id", "summary", "requests", "dropped_events", "time",
 	"project_id", "key_id", "credential_kind", "old_secret", "user_id", "issuer",
@@ -29,7 +29,7 @@ var eventColumns = []string{
 // eventCSV prints events as CSV.
 type eventCSV struct {
 	out    safecsv.Writer
-	fields map[string][]int // index of each member's field in audit.Event
+	fields map[string][]int // audit.Event field indexes, by JSON name
 }
 
 func newEventCSV(out io.Writer) eventCSV {
@@ -54,7 +54,7 @@ func (c eventCSV) print(e *audit.Entry) {
 
 func (c eventCSV) flush() error { return c.out.Flush() }
 
-// csvCell formats a field of an event. A zero value gives an empty cell.
+// csvCell formats an event field. Zero values become empty cells.
 func csvCell(value reflect.Value) string {
 	if value.IsZero() {
 		return ""

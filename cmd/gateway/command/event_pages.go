@@ -9,22 +9,22 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// eventsInMemory is the number of events after which further pages go to a file.
+// eventsInMemory is the number of events to buffer before spilling pages to a file.
 const eventsInMemory = 20_000
 
-// eventPages collects the pages of a search. The latest page arrives first, but the oldest is printed first.
+// eventPages buffers search results, because pages arrive newest first but are printed oldest first.
 type eventPages struct {
 	latest   [][]*audit.Entry
 	inMemory int // number of events in latest
 
-	file  *os.File // temporary file with the lines of the older pages
+	file  *os.File // temporary file holding the older pages
 	spans []span   // position of each page in the file
 	size  int64    // size of the file in bytes
 }
 
 type span struct{ start, length int64 }
 
-// add keeps the next page: in memory at first, and in the temporary file once eventsInMemory is reached.
+// add buffers a page in memory, or in the temporary file once eventsInMemory is reached.
 func (p *eventPages) add(page []*audit.Entry) (err error) {
 	if p.inMemory < eventsInMemory {
 		p.latest = append(p.latest, page)
@@ -36,7 +36,7 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 		if p.file, err = os.CreateTemp("", "gateway-audit-"); err != nil {
 			return fmt.Errorf("so many events need a temporary file: %w; set TMPDIR to a folder with free space", err)
 		}
-		// Unlink the open file at once, since SIGPIPE would leave no chance to clean up. Windows can't remove an open
+		// Unlink the file immediately, since SIGPIPE would leave no chance to clean up. Windows can't remove an open
 		// file, so the close method tries again.
 		_ = os.Remove(p.file.Name())
 	}
@@ -54,7 +54,7 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 	return nil
 }
 
-// print prints all events, the oldest first.
+// print prints all events, oldest first.
 func (p *eventPages) print(to eventPrinter) error {
 	for _, s := range slices.Backward(p.spans) {
 		if err := p.printSpan(to, s); err != nil {

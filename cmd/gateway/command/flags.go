@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// flags returns the flag set of a command.
+// flags returns a new flag set for the named command.
 func (p process) flags(name string) *flag.FlagSet {
 	set := p.program().NewFlags(name)
 	if p.help != nil {
@@ -22,7 +22,7 @@ func (p process) flagsOf(name string) (set *flag.FlagSet) {
 	return set
 }
 
-// isSet reports whether the command line has a flag.
+// isSet reports whether the named flag was given on the command line.
 func isSet(flags *flag.FlagSet, name string) (set bool) {
 	flags.Visit(func(f *flag.Flag) { set = set || f.Name == name })
 	return set

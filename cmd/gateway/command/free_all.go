@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// locksFreeAll is gateway locks free-all. It frees a project's locks directly in the store, without a gateway.
+// locksFreeAll implements "gateway locks free-all". It frees a project's locks directly in the store, bypassing the gateway.
 func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	flags := p.flags("locks free-all")
 	id := flags.String("project", "", "`UUID` of the project, or its name; required")
@@ -44,8 +44,8 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	return err
 }
 
-// projectToFree returns the project that --project names. It reads the policy and the registry only if it's given a
-// name, so that neither can keep an operator from freeing locks.
+// projectToFree resolves the --project value. It reads the policy and registry only to look up a name, so that an
+// operator can still free locks by UUID when either is broken.
 func (p process) projectToFree(ctx context.Context, text string) (uuid.UUID, error) {
 	if input.Clean(text) == "" {
 		return uuid.Nil, errors.New("--project is missing: add the UUID or the name of the project")

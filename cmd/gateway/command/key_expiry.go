@@ -17,7 +17,7 @@ var (
 
 var errExpiry = errors.New("use a lifetime like 24h, 90d, 2w, 6mo or 1y, or a date like 2027-06-30")
 
-// parseExpiry returns the expiry of a key that is created now. A lifetime of 0 gives the zero time, for no expiry.
+// parseExpiry parses a date, or a lifetime relative to now. A lifetime of 0 returns the zero time, meaning no expiry.
 func parseExpiry(text string, now time.Time) (time.Time, error) {
 	text = input.Clean(text)
 	if span := calendarSpan.FindStringSubmatch(text); span != nil {
@@ -52,13 +52,13 @@ func addCalendarSpan(start time.Time, count int, unit string) time.Time {
 	}
 
 	end := start.AddDate(0, count, 0)
-	if end.Day() != start.Day() { // the month is too short, so take its last day
+	if end.Day() != start.Day() { // overflowed a shorter month; clamp to its last day
 		end = end.AddDate(0, 0, -end.Day())
 	}
 	return end
 }
 
-// describeExpiry says when a key expires. The lifetime is in words, because 12m is easily taken for months.
+// describeExpiry describes when a key expires. It spells out the unit, because "12m" is easily misread as 12 months.
 func describeExpiry(expires, now time.Time) string {
 	if expires.IsZero() {
 		return "It never expires."

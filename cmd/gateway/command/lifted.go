@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// limitFormat formats the values of limits. A lifted limit is stored as its highest number. Scripts get that number, and
-// people get the word that they wrote.
+// limitFormat formats limit values. A limit set to "unlimited" is stored as its maximum value. Terminal output shows
+// "unlimited", while scripts get the number.
 type limitFormat struct{ isForTerminal bool }
 
 func (f limitFormat) value(field, value string) string {
@@ -20,7 +20,7 @@ func (f limitFormat) value(field, value string) string {
 	return value
 }
 
-// members returns a copy of an object, with its limits formatted.
+// members returns a copy of object with its limit fields formatted.
 func (f limitFormat) members(object manager.Members) manager.Members {
 	formatted := maps.Clone(object)
 	for field, value := range object {

@@ -10,15 +10,17 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
-// standardLog passes the messages of package log on to the service log. They have no level, so GATEWAY_LOG_LEVEL hides none.
+// standardLog forwards output from package log to the service log. These messages have no level, so GATEWAY_LOG_LEVEL
+// doesn't filter them.
 //
-// Package log tells its writer neither who has called it, nor whether the process is about to exit. The stack shows both.
+// Package log doesn't tell its writer who the caller is or whether the process is about to exit, so standardLog
+// inspects the stack to find out.
 type standardLog struct {
 	handler slog.Handler
-	flush   func() // writes the service log's queued lines
+	flush   func() // flushes the service log's queue
 }
 
-// Write takes one message.
+// Write logs a single message.
 func (l standardLog) Write(message []byte) (int, error) {
 	called, caller := findLogCall()
 
@@ -28,14 +30,14 @@ func (l standardLog) Write(message []byte) (int, error) {
 		level = slog.LevelError
 		defer l.flush()
 	case strings.HasPrefix(caller, "net/http"), strings.HasPrefix(caller, "golang.org/x/net/http2"):
-		return len(message), nil // these quote what other servers send, which may be secret
+		return len(message), nil // drop it: it may quote secrets from a server's response
 	}
 
 	text := mask.Tokens(strings.TrimSuffix(string(message), "\n"))
 	return len(message), l.handler.Handle(context.Background(), slog.NewRecord(time.Now(), level, text, 0))
 }
 
-// findLogCall returns the function of package log that has led to a Write, like log.Fatalf, and the function that called it.
+// findLogCall returns the names of the log function that triggered Write (such as log.Fatalf) and of its caller.
 func findLogCall() (called, caller string) {
 	const skipped = 3 // runtime.Callers, this function and Write
 	var stack [8]uintptr

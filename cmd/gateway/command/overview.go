@@ -4,8 +4,8 @@ const introduction = `gateway serves distributed locks over HTTP. As a reverse p
 keys and JWTs, enforces rate limits and quotas, and keeps an audit log.
 `
 
-// overview is what gateway --help prints after the introduction. It groups the commands by what they need. Tests check
-// that it names every command, and that it stays short and narrow.
+// overview is what "gateway --help" prints after the introduction. It groups commands by the configuration they need.
+// Tests check that it lists every command and stays within length and width limits.
 const overview = `Try it:
   dev                          start with a local store, and show what to try
 

@@ -4,8 +4,8 @@ package command
 
 import "io/fs"
 
-// isOwn always returns true on this system, whose files have no Unix owner.
+// isOwn always returns true, because files on this platform have no Unix owner.
 func isOwn(fs.FileInfo) bool { return true }
 
-// isShared always returns false on this system.
+// isShared always returns false on this platform.
 func isShared(fs.FileInfo) bool { return false }

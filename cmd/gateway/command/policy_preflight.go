@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// explainPreflights prints what a browser's preflight gets. plain is an OPTIONS without the headers of one.
+// explainPreflights prints how CORS preflights are handled. plain is an OPTIONS request without preflight headers.
 func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.RequestHeader, check ipCheck) {
 	check.lists.Project = nil // a preflight has no credential
 
@@ -27,7 +27,7 @@ func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.R
 		return preflightOutcome(routes, &header, check)
 	}
 
-	// Name only the methods that fare differently from one that no pattern can have.
+	// Route patterns can't specify OPTIONS, so use it as the baseline and list only the methods whose outcome differs.
 	usual := outcomeFor(http.MethodOptions)
 	rest := "any method"
 	for _, method := range routekey.Methods {
@@ -62,7 +62,7 @@ func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader, che
 	}
 }
 
-// answerOutcome is preflightOutcome for a route with cors.
+// answerOutcome is like preflightOutcome, for a route where the gateway answers CORS preflights itself.
 func answerOutcome(cors policy.Inherited[*policy.CORS]) string {
 	answer := "gets 204 from the gateway, by the cors of route " + cors.From
 	if cors.Value.AllowsAll() {

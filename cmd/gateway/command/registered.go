@@ -14,18 +14,18 @@ import (
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 )
 
-// registryTimeout limits the time that a command takes to read the whole registry.
+// registryTimeout is the timeout for reading the entire registry.
 const registryTimeout = 30 * time.Second
 
-// knownProjects is what a command knows about projects: the policy file, and the registry if there is one.
+// knownProjects combines the projects from the policy file and the registry, if there is one.
 type knownProjects struct {
-	policy      *policy.Policy     // has the registered projects too, unless unseen is set
-	registry    *registry.Registry // nil if none is set, or it can't be read
-	hasFile     bool               // whether a policy file is set
-	registryErr error              // why the registry can't be read
+	policy      *policy.Policy     // includes registered projects unless registryErr is set
+	registry    *registry.Registry // nil if not configured or unreadable
+	hasFile     bool               // whether a policy file is configured
+	registryErr error              // error from reading the registry
 }
 
-// loadProjects adds the registry that the settings name to their policy. It creates no file or table.
+// loadProjects reads the configured registry and merges it with settings.Policy. It doesn't create files or tables.
 func loadProjects(ctx context.Context, settings configs.Settings) knownProjects {
 	return loadProjectsWith(ctx, settings, func() (changes.Storage, error) { return openRegistryReader(settings.Registry) })
 }
@@ -57,7 +57,8 @@ func loadProjectsWith(ctx context.Context, settings configs.Settings, open func(
 	return k
 }
 
-// projectsForPolicy is like readKnown, for a command that reads a policy file by itself, and may lack the gateway's other settings.
+// projectsForPolicy is like loadProjects, for commands that read the policy file themselves and may run without the
+// gateway's other settings.
 func (p process) projectsForPolicy(ctx context.Context, file *policy.Policy) (knownProjects, error) {
 	settings, err := configs.LoadStore(map[string]string{
 		"GATEWAY_REGISTRY":          p.environ["GATEWAY_REGISTRY"],
@@ -79,7 +80,8 @@ func (k knownProjects) unreadableWarnings() []string {
 	return []string{k.registryErr.Error() + "; so this leaves out its projects, suspensions and revocations, which gateway project show has"}
 }
 
-// findings returns the places where the policy file doesn't fit the registry, such as a plan that it has dropped.
+// findings returns warnings about conflicts between the policy file and the registry, such as a plan that is still in
+// use but no longer defined.
 func (k knownProjects) findings() (warnings []string) {
 	for _, problem := range k.registry.Problems() {
 		warnings = append(warnings, problem.String())
@@ -87,7 +89,7 @@ func (k knownProjects) findings() (warnings []string) {
 	return append(warnings, k.registry.Warnings()...)
 }
 
-// warnings returns the warnings about the policy file, by itself and together with the registry.
+// warnings returns all warnings about the policy file and the registry.
 func (k knownProjects) warnings() []string {
 	return slices.Concat(k.policy.Warnings(), k.unreadableWarnings(), k.findings())
 }

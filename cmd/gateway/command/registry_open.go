@@ -8,13 +8,13 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-// openRegistryReader opens the registry at url for a command that only reads. It creates no file or schema: a registry
-// that doesn't exist yet is empty. The error wraps storeerr.ErrInUse if a gateway has the local file.
+// openRegistryReader opens the registry at url for reading. It doesn't create a file or schema, so a nonexistent
+// registry appears empty. The error wraps storeerr.ErrInUse if a gateway has the local file open.
 func openRegistryReader(url configs.StoreURL) (changes.Storage, error) {
 	return asStorage(stores.RegistryReader(url))
 }
 
-// openRegistryWriter opens the registry as a gateway does, and so creates its file or schema.
+// openRegistryWriter opens the registry as a gateway does, creating its file or schema if necessary.
 func openRegistryWriter(settings configs.Settings) (changes.Storage, error) {
 	return asStorage(stores.Registry(settings))
 }

@@ -18,15 +18,15 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// requestLog is an audit log for people: it turns each line of JSON into a short line of text.
+// requestLog is a writer that converts JSON audit lines to short, human-readable text.
 type requestLog struct {
 	out    io.Writer
 	color  bool
 	widths [4]int            // widest value of each column so far
-	names  map[string]string // holder's name by the owner of each lease, since the event of a release has no name
+	names  map[string]string // holder names by lease owner, since release events omit the name
 }
 
-// newRequestLog returns a requestLog if out is a terminal, and otherwise out.
+// newRequestLog wraps out in a requestLog if it's a terminal, and otherwise returns it unchanged.
 func (p process) newRequestLog(out io.Writer) io.Writer {
 	if !isTerminal(out) {
 		return out
@@ -69,7 +69,7 @@ func (l *requestLog) format(line *audit.Entry) string {
 
 	status := map[int]string{1: "32", 2: "32", 3: "32", 4: "33", 5: "31"}[line.Status/100] // ANSI codes for green, yellow and red
 
-	code := strings.TrimPrefix(fmt.Sprint(line.Status), "0") // a first line has no status
+	code := strings.TrimPrefix(fmt.Sprint(line.Status), "0") // strict mode's request-start lines have no status
 	for i, column := range []string{cmp.Or(line.Operation, line.Begins), eventTarget(line), code, l.sender(line)} {
 		column = plain(column)
 		l.widths[i] = min(40, max(l.widths[i], utf8.RuneCountInString(column)))
@@ -90,7 +90,7 @@ func (l *requestLog) paint(color, text string) string {
 	return "\x1b[" + color + "m" + text + "\x1b[0m"
 }
 
-// sender returns the name of the worker that has sent the request, or else its key and address.
+// sender returns the name of the worker that sent the request, falling back to its key ID and address.
 func (l *requestLog) sender(line *audit.Entry) string {
 	name := cmp.Or(line.Requester, l.names[line.Owner])
 	switch {

@@ -18,8 +18,7 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-// copyRows copies the records that are stored beside the history from one store to another: the daily and monthly
-// usage, the watched jobs, and the list of keys.
+// copyRows copies the records stored alongside the history: daily and monthly usage, watched jobs and the key list.
 func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 	keepers, err := p.rowKeepers(from, to)
 	if err != nil {
@@ -51,8 +50,8 @@ func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 	return nil
 }
 
-// rowKeepers returns the places that hold the records of the source and of the target. That's the store itself, except
-// that the records of GATEWAY_STORE are in GATEWAY_AUDIT_HISTORY if that names a separate server.
+// rowKeepers returns the Keepers that hold the source's and target's records. Normally these are the stores themselves.
+// If GATEWAY_AUDIT_HISTORY is a separate server, it's used for the side that matches GATEWAY_STORE.
 func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err error) {
 	sides := []*copySide{from, to}
 	for i, side := range sides {
@@ -65,7 +64,7 @@ func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err er
 		return keepers, nil
 	}
 
-	// The separate server belongs to the side that is GATEWAY_STORE.
+	// The history server belongs to whichever side matches GATEWAY_STORE.
 	i := slices.IndexFunc(sides, func(side *copySide) bool { return side.url == p.environ["GATEWAY_STORE"] })
 	if i < 0 {
 		fmt.Fprintf(p.stderr, "warning: usage and the lists in GATEWAY_AUDIT_HISTORY (%s) are left out, because neither FROM nor TO is GATEWAY_STORE\n", place)
@@ -81,7 +80,7 @@ func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err er
 	return keepers, nil
 }
 
-// usageFile returns the file that has the usage and the lists of a local store, or "" if they are on a server.
+// usageFile returns the file that holds a local store's usage, jobs and key list, or "" if they are on a server.
 func (s *copySide) usageFile() string {
 	if s.settings.Store.Path == "" || s.rowsAreElsewhere {
 		return ""
@@ -89,8 +88,8 @@ func (s *copySide) usageFile() string {
 	return s.settings.Store.Path + history.RowsSuffix
 }
 
-// copyUsage copies the daily and monthly usage. A source that has none only gets a message, but one that can't be read
-// is an error. sourceFile is the source's usageFile.
+// copyUsage copies daily and monthly usage. An empty source produces a warning, and an unreadable one an error.
+// sourceFile is the source's usageFile.
 func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, progress io.Writer) error {
 	caveats, err := usage.Copy(ctx, from.UsageLocation(), to.UsageLocation())
 	switch {
@@ -111,7 +110,7 @@ func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, pr
 	return nil
 }
 
-// copyJobs copies the watched jobs. Otherwise a job that never runs again after the move would raise no alarm.
+// copyJobs copies the watched jobs, so that a job that never runs after the migration still raises an alarm.
 func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
 	rows, err := jobs.Read(ctx, from)
 	if err != nil && !errors.Is(err, storeerr.ErrNoTables) {
@@ -125,7 +124,7 @@ func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) e
 	return jobs.Add(ctx, to, rows)
 }
 
-// copyKeys copies the list of keys. Otherwise the target would never list the keys that are no longer used.
+// copyKeys copies the key list, so that keys that are no longer in use still show up in the target.
 func copyKeys(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
 	rows, err := keys.Read(ctx, from)
 	if err != nil && !errors.Is(err, storeerr.ErrNoTables) {

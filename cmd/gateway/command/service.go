@@ -11,11 +11,11 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// serviceCommand runs the gateway's commands with the settings of the systemd service. The package installs it.
+// serviceCommand is a wrapper, installed by the OS package, that runs commands with the systemd service's settings.
 const serviceCommand = "gateway-service"
 
-// serviceHint returns a line to add to an error about settings, if no setting is given and the systemd service is
-// installed. The user has then probably meant to use the service's settings.
+// serviceHint returns a hint to append to a configuration error if no GATEWAY_* variables are set and the systemd
+// service is installed. In that case, the user probably meant to use the service's settings.
 func (p process) serviceHint() string {
 	for name := range p.environ {
 		if strings.HasPrefix(name, "GATEWAY_") {
@@ -38,17 +38,17 @@ func (p process) notifyReady() {
 	}
 }
 
-// maxStatus is the size limit of a status, in bytes. systemd ignores a message of 4 KiB or more.
+// maxStatus is the maximum status length in bytes. systemd ignores messages of 4 KiB or more.
 const maxStatus = 4000
 
-// notifyFailure tells systemd why the gateway exits. systemctl status then shows the reason, which it often can't find in
-// the journal of a process that has lived for only a moment.
+// notifyFailure tells systemd why the gateway is exiting, so that "systemctl status" can show the reason. That command
+// often misses the journal entries of a short-lived process.
 func (p process) notifyFailure(reason error) {
 	status := strings.ToValidUTF8(health.OneLine(reason.Error()), "?")
-	_ = p.notify("STATUS=" + humanize.Truncate(status, maxStatus)) // stderr gets the reason too
+	_ = p.notify("STATUS=" + humanize.Truncate(status, maxStatus)) // the reason is also printed to stderr
 }
 
-// notify sends a message to systemd, if a unit with Type=notify has started the gateway. See sd_notify(3).
+// notify sends a message to systemd if the gateway was started by a Type=notify unit. See sd_notify(3).
 func (p process) notify(message string) error {
 	path := p.environ["NOTIFY_SOCKET"]
 	if path == "" {

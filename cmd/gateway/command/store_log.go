@@ -9,9 +9,9 @@ import (
 	"sync"
 )
 
-// storeLog is a slog.Handler that keeps a store's warnings, so that gateway check can print them with all others.
+// storeLog is a slog.Handler that collects a store's warnings so that "gateway check" can print them with its own.
 type storeLog struct {
-	setting string // the variable that names the store; default: GATEWAY_STORE
+	setting string // variable name that prefixes each warning; defaults to GATEWAY_STORE
 
 	mu    sync.Mutex
 	lines []string

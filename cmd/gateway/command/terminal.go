@@ -16,15 +16,16 @@ import (
 // plain replaces characters that could change the terminal's state.
 func plain(text string) string { return spelling.Printable(text) }
 
-// otherCommands begin the commands that messages recommend, other than the gateway's subcommands.
+// otherCommands lists the prefixes of commands that messages suggest, apart from gateway subcommands. The line wrapper
+// uses them to avoid splitting a command.
 var otherCommands = []string{
 	"gateway -h", "gateway help", serviceCommand, "chmod", "mariadb", "openssl", "source", "sudo", "systemctl", "CONFIG SET",
 }
 
-// wrapped returns a writer for messages, which wraps them if out is a terminal.
+// wrapped returns a writer that word-wraps messages if out is a terminal.
 func (p process) wrapped(out io.Writer) io.Writer { return p.wrappedAt(out, table.Width(out)) }
 
-// wrappedAt is like wrapped, for a writer that hides the terminal behind it.
+// wrappedAt is like wrapped but takes an explicit width, for writers that reach the terminal indirectly.
 func (p process) wrappedAt(out io.Writer, width int) io.Writer {
 	if width == 0 {
 		return out
@@ -38,7 +39,8 @@ func (p process) wrappedAt(out io.Writer, width int) io.Writer {
 	return table.Wrapper{Out: out, Width: width, Commands: commands}
 }
 
-// writePrintableJSON escapes the unprintable characters that JSON allows in strings, since a terminal may act on them.
+// writePrintableJSON writes JSON text to out. It escapes unprintable characters, which may be valid in JSON strings but
+// could be interpreted by a terminal.
 func writePrintableJSON(out *bufio.Writer, text string) {
 	for _, r := range text {
 		if r <= '~' || unicode.IsPrint(r) {
