@@ -16,14 +16,14 @@ import (
 // [Patience], because anyone can exhaust it by sending tokens with made-up key ids.
 var maxAwaitingKeys = int64(shares.ForUnknownKeys(clientconn.PublicLimit()))
 
-// keyPause is the time between two attempts to verify a token. They are cheap: no signature is checked while the key is
+// keyRetryInterval is the time between two attempts to verify a token. They are cheap: no signature is checked while the key is
 // unknown.
-const keyPause = 100 * time.Millisecond
+const keyRetryInterval = 100 * time.Millisecond
 
-// verifyPatiently is like verify, but lets a renewal wait if its token has an unknown signing key, which the
+// verifyWithRetry is like verify, but lets a renewal wait if its token has an unknown signing key, which the
 // issuer may have just added, or if the registry can't tell yet. See [Patience] for why renewals wait. The wait can't depend on the TTL, because the
 // body is read only after the credential is accepted.
-func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
+func (a *Admission) verifyWithRetry(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
 	r := RecordOf(c)
 	caller, err := a.verify(c, credential, true)
 	if !isNewKey(err) || r.Operation != lockcore.Renew.String() || a.Patience == nil {
@@ -41,8 +41,8 @@ func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (
 	}
 
 	// Try again until a fetch of the key set has brought the key, the time is up, or the client has left.
-	for isNewKey(err) && time.Since(r.Time) < renewPatience && !hasLeft(c) {
-		time.Sleep(keyPause)
+	for isNewKey(err) && time.Since(r.Time) < renewPatience && !hasDisconnected(c) {
+		time.Sleep(keyRetryInterval)
 		caller, err = a.verify(c, credential, true)
 	}
 	return caller, err

@@ -29,7 +29,7 @@ func (a *Audit) writeUnmatched(c *fasthttp.RequestCtx, r *Record) {
 		return
 	}
 
-	r.admission.nameRefusedKey(c, r)
+	r.admission.identifyRefusedKey(c, r)
 	e := a.event(c, r)
 	e.Method = humanize.Truncate(r.Method, maxAuditedName)
 	e.Path = unmatchedPath(&c.Request.Header)
