@@ -87,7 +87,7 @@ func (r registry) issue(ctx context.Context, id uuid.UUID, permissions ...string
 	return issued.Key, err
 }
 
-// keys returns the keys that haven't been revoked. The shop creates few keys per project, so they all fit on one page.
+// keys returns the keys that haven't been revoked. It reads only one page, since the shop's projects have few keys.
 func (r registry) keys(ctx context.Context, id uuid.UUID) ([]key, error) {
 	var page struct {
 		Keys []key `json:"keys"`
