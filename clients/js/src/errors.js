@@ -35,7 +35,7 @@ export class LockHeldError extends ResponseError {
     this.acquiredAt = toDate(since)
     this.availableAt = toDate(body.available_at)
     this.waited = response.headers.has('Preference-Applied') // the gateway waited before it responded
-    // The gateway's time of response, up to a second early, or NaN if it can't be determined.
+    // When the gateway responded, on its own clock and up to a second early. NaN if unknown.
     this.respondedAt = Date.parse(body.available_at) - 1000 * parseInt(response.headers.get('Retry-After'))
   }
 }
