@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/open"
 )
 
-// checkCertificates checks the certificate files or, with GATEWAY_DOMAINS, the ACME directory. It never contacts the
-// CA, because doing so on every rollout would exhaust the CA's rate limits.
+// checkCertificates checks the certificate files or, with GATEWAY_DOMAINS, the directory where certificates are saved.
+// It never contacts the CA, because doing so on every rollout would exhaust the CA's rate limits.
 func checkCertificates(settings configs.Settings) (warnings []string, err error) {
 	switch {
 	case settings.TLSCert != "":

@@ -90,7 +90,7 @@ func (l *requestLog) paint(color, text string) string {
 	return "\x1b[" + color + "m" + text + "\x1b[0m"
 }
 
-// sender returns the name of the worker that sent the request, falling back to its key ID and address.
+// sender returns the name of the worker that sent the request, falling back to its user or key ID and address.
 func (l *requestLog) sender(line *audit.Entry) string {
 	name := cmp.Or(line.Requester, l.names[line.Owner])
 	switch {
