@@ -185,7 +185,7 @@ func (p *planner) addProject(s step, known *manager.Project) error {
 	return nil
 }
 
-// checkLimits records a mistake for the first row that would put a project over a key limit.
+// checkLimits records a mistake for each project that would exceed a key limit, citing its first row over the limit.
 func (p *planner) checkLimits(mistakes *Mistakes) {
 	live := map[uuid.UUID]int{}
 	adopted := map[uuid.UUID]int{}

@@ -84,7 +84,7 @@ func (p *pacer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// pace yields the locks from all, sleeping for a minute whenever paging uses up the per-minute request budget.
+// pace wraps a lock iterator, sleeping for a minute whenever paging uses up the per-minute request budget.
 func (p *pacer) pace(ctx context.Context, all iter.Seq2[locks.Lock, error]) iter.Seq2[locks.Lock, error] {
 	return func(yield func(locks.Lock, error) bool) {
 		earlier := 0 // number of requests sent in earlier minutes

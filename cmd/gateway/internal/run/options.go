@@ -59,9 +59,9 @@ func (o Options) survivableOutage() time.Duration {
 	return (o.TTL - latestRenewal - margin - o.Grace).Truncate(100 * time.Millisecond)
 }
 
-// CorrectOverdue adds Every to Overdue and returns a warning if Overdue is set but shorter than Every. Overdue is
-// measured from the last success, so such a value would make the job overdue before every scheduled run. The user must
-// have meant the time since a missed run.
+// CorrectOverdue fixes an Overdue that is set but shorter than Every by adding Every to it, and returns a warning if it
+// did so. Overdue is measured from the last success, so such a value would make the job overdue before every scheduled
+// run. The user must have meant the time since a missed run.
 func (o *Options) CorrectOverdue() (warning string) {
 	if o.Overdue == 0 || o.Overdue >= o.Every {
 		return ""

@@ -69,7 +69,7 @@ func (l layout) placeColumns() (free int) {
 	return free
 }
 
-// isCrowded reports whether any column was moved below the row or hidden at the cost of information.
+// isCrowded reports whether any column was moved below the row, or hidden despite containing useful information.
 func (l layout) isCrowded() bool {
 	for i, placement := range l.placements {
 		if placement == belowRow || l.hidesInformation(i) {
