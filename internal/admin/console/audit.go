@@ -58,8 +58,8 @@ func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, http.StatusOK, "audit", data)
 }
 
-// auditQuery builds the query for one page of results, taking the limit and cursor from the request's full parameters,
-// all. With no filters, the query matches the latest events.
+// auditQuery builds the query for one page of results. With no filters, the query matches the latest events. The all
+// argument holds every request parameter, but only the limit and cursor are read from it.
 func (c *Console) auditQuery(filters, all url.Values) (audit.Query, error) {
 	values := url.Values{"limit": {cmp.Or(all.Get("limit"), strconv.Itoa(pageEvents))}, "cursor": {all.Get("cursor")}}
 	maps.Copy(values, filters)

@@ -82,8 +82,8 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	return data
 }
 
-// choosePage returns the projects on the current page and records the pagination state in data. Projects that hold
-// locks must come first in all.
+// choosePage returns the projects on the current page and records the pagination state in data. The given list must
+// start with the projects that hold locks.
 func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID {
 	data.From = min(max(data.From, 0), len(all))
 	end := min(data.From+maxProjects, len(all))

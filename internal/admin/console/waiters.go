@@ -30,7 +30,7 @@ type waitingClient struct {
 	Position  int
 }
 
-// refusedClient is a client that was refused because the lock was held, and that never acquired it.
+// refusedClient is a client that was refused because the lock was held, and that hasn't acquired it since.
 type refusedClient struct {
 	requester
 	Times int
