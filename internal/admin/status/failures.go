@@ -11,9 +11,9 @@ import (
 
 // The sentence is kept keepFactor times as long as its read took, so that an open overview costs about 2 % of a core.
 const (
-	keepFactor   = 50
-	shortestKeep = 10 * time.Second
-	longestKeep  = time.Minute
+	cacheFactor = 50
+	minCacheTTL = 10 * time.Second
+	maxCacheTTL = time.Minute
 )
 
 // Failures has the sentence about recent failures that the overview and gateway status show. It's no notice, because a busy
@@ -43,7 +43,7 @@ func (f *Failures) Sentence(ctx context.Context) string {
 
 	began := time.Now()
 	f.sentence, _ = f.read(ctx) // after an error, "" is kept too, because a history in trouble needs no further reads
-	f.expires = time.Now().Add(min(max(keepFactor*time.Since(began), shortestKeep), longestKeep))
+	f.expires = time.Now().Add(min(max(cacheFactor*time.Since(began), minCacheTTL), maxCacheTTL))
 	return f.sentence
 }
 

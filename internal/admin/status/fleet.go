@@ -12,9 +12,9 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-// silenceIsCritical is how long after its last report a silent gateway is critical. A check that runs every five minutes
+// silenceCriticalFor is how long after its last report a silent gateway is critical. A check that runs every five minutes
 // sees that once. Later it's a warning, because the gateway is most likely gone for good.
-const silenceIsCritical = 6 * time.Minute
+const silenceCriticalFor = 6 * time.Minute
 
 // Fleet is the list of gateways at one moment.
 type Fleet struct {
@@ -94,5 +94,5 @@ func silence(g fleet.Gateway) finding {
 	if g.RegistryChange != nil {
 		details += " and may miss revocations"
 	}
-	return finding{Problem: health.GatewaySilent.About(g.Name, details+"."), canWait: age >= silenceIsCritical}
+	return finding{Problem: health.GatewaySilent.About(g.Name, details+"."), downgraded: age >= silenceCriticalFor}
 }

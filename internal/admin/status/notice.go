@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/health"
 )
 
-// namedParts is how many of the problems that a notice replaces it names.
-const namedParts = 5
+// maxNamedParts is how many of the problems that a notice replaces it names.
+const maxNamedParts = 5
 
 // notice words a finding in three parts: the cause, what still works, and what to do.
 func (f finding) notice(reporting int) health.Notice {
@@ -70,8 +70,8 @@ func (f finding) alsoFailing() string {
 		return ""
 	}
 
-	if more := len(parts) - namedParts; more > 0 {
-		parts = append(parts[:namedParts], fmt.Sprintf("and %d more", more))
+	if more := len(parts) - maxNamedParts; more > 0 {
+		parts = append(parts[:maxNamedParts], fmt.Sprintf("and %d more", more))
 	}
 	return "Also failing: " + strings.Join(parts, ", ")
 }

@@ -8,13 +8,13 @@ import (
 	"github.com/project-locks/gateway/internal/health"
 )
 
-// maxOfKind is the number of notices that one kind gets. A further one counts the rest.
-const maxOfKind = 5
+// maxPerKind is the number of notices that one kind gets. A further one counts the rest.
+const maxPerKind = 5
 
 // finding is a problem, with what the rule knows about it.
 type finding struct {
 	health.Problem
-	canWait     bool // true if it's only a warning for now, although its kind is critical
+	downgraded  bool // true if it's only a warning for now, although its kind is critical
 	liftsLimits bool // true if requests pass without their rate limits, because of it or of a problem that it hides
 
 	gateways []string         // names of the gateways that have it; none if it's not about a gateway, like a failed job
@@ -30,7 +30,7 @@ func at(gateway string, problems []health.Problem) (found []finding) {
 }
 
 func (f finding) severity() health.Severity {
-	if f.canWait {
+	if f.downgraded {
 		return health.Warning
 	}
 	return f.Kind().Severity
@@ -57,8 +57,8 @@ func withoutConsequences(all []finding) (shown []finding) {
 	return shown
 }
 
-// merged returns one finding for each code and subject, with the texts of the first gateway that has it.
-func merged(all []finding) (distinct []finding) {
+// mergeFindings returns one finding for each code and subject, with the texts of the first gateway that has it.
+func mergeFindings(all []finding) (distinct []finding) {
 	type identity struct{ code, subject string }
 	positions := map[identity]int{}
 
@@ -67,7 +67,7 @@ func merged(all []finding) (distinct []finding) {
 		if !isKnown {
 			i = len(distinct)
 			positions[identity{f.Code, f.Subject}] = i
-			distinct = append(distinct, finding{Problem: f.Problem, canWait: f.canWait})
+			distinct = append(distinct, finding{Problem: f.Problem, downgraded: f.downgraded})
 		}
 
 		same := &distinct[i]
@@ -84,7 +84,7 @@ func merged(all []finding) (distinct []finding) {
 
 // notices merges the findings, and returns their notices, the most urgent first. reporting is the number of gateways.
 func notices(all []finding, reporting int) (list []health.Notice) {
-	all = merged(all)
+	all = mergeFindings(all)
 	slices.SortStableFunc(all, func(a, b finding) int {
 		urgency := cmp.Compare(slices.Index(severities, a.severity()), slices.Index(severities, b.severity()))
 		return cmp.Or(urgency, health.Compare(a.Problem, b.Problem))
@@ -96,8 +96,8 @@ func notices(all []finding, reporting int) (list []health.Notice) {
 	return list
 }
 
-// shortened keeps the first notices of each kind. The next one counts the rest, and is as urgent as any of them.
-func shortened(all []health.Notice) []health.Notice {
+// capPerKind keeps the first notices of each kind. The next one counts the rest, and is as urgent as any of them.
+func capPerKind(all []health.Notice) []health.Notice {
 	total := map[string]int{}
 	for _, n := range all {
 		total[n.Code]++
@@ -108,10 +108,10 @@ func shortened(all []health.Notice) []health.Notice {
 	for _, n := range all {
 		seen[n.Code]++
 		switch {
-		case seen[n.Code] <= maxOfKind, total[n.Code] == maxOfKind+1:
+		case seen[n.Code] <= maxPerKind, total[n.Code] == maxPerKind+1:
 			kept = append(kept, n)
-		case seen[n.Code] == maxOfKind+1:
-			kept = append(kept, countOfRest(n, total[n.Code]-maxOfKind))
+		case seen[n.Code] == maxPerKind+1:
+			kept = append(kept, countOfRest(n, total[n.Code]-maxPerKind))
 		}
 	}
 	return kept
