@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// decode reads a line in the form that encode writes, and reports whether it could. That is several times faster than
-// encoding/json, which matters because a report reads millions of lines. Any other line, such as one with an escape, a
-// space or an unknown member, is left to encoding/json. A fuzz test checks that both read the same event.
+// decode parses a line in the format that encode writes and reports whether it succeeded. It's several times faster
+// than encoding/json, which matters because a report reads millions of lines. Any other line, such as one with an
+// escape, extra whitespace or an unknown field, is left to encoding/json. A fuzz test checks that the two agree.
 //
-// The event's texts are parts of the line.
+// The event's strings share memory with line.
 func (e *Event) decode(line string) bool {
 	rest, isObject := strings.CutPrefix(strings.TrimSuffix(line, "\n"), "{")
 	if !isObject || mayNeedUnescaping(rest) {
@@ -41,7 +41,7 @@ func (e *Event) decode(line string) bool {
 	}
 }
 
-// memberNames has the member's name for each field of Event, with its quotes.
+// memberNames holds the quoted JSON name of each Event field.
 var memberNames = func() (names []string) {
 	for field := range reflect.TypeFor[Event]().Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
@@ -50,8 +50,8 @@ var memberNames = func() (names []string) {
 	return names
 }()
 
-// fieldIndex returns the index of a member's field in Event, or -1. Members usually come in the order of the fields, so
-// a search from the previous one is faster than a map.
+// fieldIndex returns the index of the Event field with the given JSON name, or -1. Fields usually appear in declaration
+// order, so searching forward from the previous one is faster than a map lookup.
 func fieldIndex(name string, previous int) int {
 	if distance := slices.Index(memberNames[previous:], name); distance >= 0 {
 		return previous + distance
@@ -59,14 +59,14 @@ func fieldIndex(name string, previous int) int {
 	return slices.Index(memberNames, name)
 }
 
-// mayNeedUnescaping reports whether a text has a backslash, or anything but printable ASCII. It checks eight bytes at a
-// time, because a loop over single bytes took a tenth of a report's time.
+// mayNeedUnescaping reports whether text contains a backslash or anything other than printable ASCII. It checks eight
+// bytes at a time because a byte-by-byte loop accounted for a tenth of a report's run time.
 func mayNeedUnescaping(text string) bool {
 	const eachByte = 0x0101010101010101
 	for ; len(text) >= 8; text = text[8:] {
 		word := binary.LittleEndian.Uint64([]byte(text[:8]))
 
-		// Each of these sets the high bit of a byte that it finds.
+		// Each expression sets the high bit of any byte that matches.
 		belowSpace := word - ' '*eachByte
 		aboveTilde := word | (word + eachByte)
 		backslash := (word ^ '\\'*eachByte) - eachByte
@@ -83,8 +83,8 @@ func mayNeedUnescaping(text string) bool {
 	return false
 }
 
-// cutValue splits a text after its first value: a string with its quotes, or all that precedes a comma or a brace. The
-// value is empty if it has no end.
+// cutValue splits text after its first value, which is either a quoted string (including the quotes) or everything up
+// to a comma or closing brace. If the value is unterminated, value is empty.
 func cutValue(text string) (value, rest string) {
 	end := 0
 	if !strings.HasPrefix(text, `"`) {
@@ -95,7 +95,7 @@ func cutValue(text string) (value, rest string) {
 	return text[:end], text[end:]
 }
 
-// setField reports whether the value has the field's type.
+// setField parses value into field and reports whether it was valid for the field's type.
 func setField(field reflect.Value, value string) (ok bool) {
 	isString := strings.HasPrefix(value, `"`)
 	switch kind := field.Kind(); {
@@ -119,7 +119,7 @@ func setField(field reflect.Value, value string) (ok bool) {
 	return isTime && isString && at.UnmarshalJSON([]byte(value)) == nil
 }
 
-// isPlainNumber reports whether a number that strconv accepts is also valid in JSON. It refuses signs and exponents too.
+// isPlainNumber reports whether a number accepted by strconv is also valid JSON and has no sign or exponent.
 func isPlainNumber(text string) bool {
 	whole, _, _ := strings.Cut(text, ".")
 	hasOnlyDigits := !strings.ContainsFunc(text, func(c rune) bool { return (c < '0' || c > '9') && c != '.' })

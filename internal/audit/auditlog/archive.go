@@ -10,14 +10,14 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// Archive keeps events for searching: the latest ones of this gateway in memory, and all in a shared history,
-// if there is one.
+// Archive stores events for searching. It keeps this gateway's most recent events in memory and writes every event to
+// the shared history, if there is one.
 type Archive struct {
 	recent *recentEntries
 	writer *writer // nil without a history
 }
 
-// InMemory returns an Archive without a history. It needn't be closed.
+// InMemory returns an Archive without a history. It doesn't need to be closed.
 func InMemory() *Archive { return &Archive{recent: newRecentEntries(recentEvents, recentBytes)} }
 
 // Shared returns an Archive that writes to history. Closing the Archive closes the history.
@@ -27,10 +27,10 @@ func Shared(history audit.History, gateway string, log *slog.Logger) *Archive {
 	return a
 }
 
-// IsShared reports whether the archive has the events of all gateways.
+// IsShared reports whether the archive includes events from all gateways.
 func (a *Archive) IsShared() bool { return a.writer != nil }
 
-// Add adds an entry without waiting. This gateway finds it at once, and the others a moment later.
+// Add adds an entry without blocking. The entry is searchable immediately on this gateway and shortly afterward on the others.
 func (a *Archive) Add(e *audit.Entry) {
 	a.recent.add(e)
 	if a.IsShared() {
@@ -38,16 +38,16 @@ func (a *Archive) Add(e *audit.Entry) {
 	}
 }
 
-// Recent returns the entries in memory, the oldest first.
+// Recent returns the in-memory entries, oldest first.
 func (a *Archive) Recent() []*audit.Entry { return a.recent.snapshot() }
 
-// Find returns the events that match. If the history can't be read, it returns an error, and the events in memory.
+// Find returns the events that match q. If the history can't be read, it returns the in-memory matches along with the error.
 func (a *Archive) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 	if !a.IsShared() {
 		return q.Select(a.Recent()), nil
 	}
 
-	waiting := a.state().waiting // read the queue first, so that events that are written during the search aren't missed
+	waiting := a.state().waiting // read the queue first to avoid missing events written during the search
 	stored, err := a.writer.history.Find(ctx, q)
 	if err != nil {
 		return q.Select(slices.Concat(waiting, a.Recent())), unreadable(err)
@@ -61,7 +61,7 @@ func (a *Archive) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 	return page, nil
 }
 
-// notBefore returns the entries that don't belong on the next, older page, which starts at next.
+// notBefore filters out the entries before next, which belong on a later page of older events.
 func notBefore(next audit.Position, entries []*audit.Entry) []*audit.Entry {
 	if next.IsZero() {
 		return entries
@@ -87,10 +87,10 @@ func (a *Archive) state() writerState {
 	return a.writer.snapshot()
 }
 
-// Close writes the last events.
+// Close flushes the queued events and closes the history.
 func (a *Archive) Close() error { return a.CloseWithin(closeTimeout) }
 
-// CloseWithin is Close with another time limit.
+// CloseWithin is like Close but takes a timeout.
 func (a *Archive) CloseWithin(timeout time.Duration) error {
 	if !a.IsShared() {
 		return nil

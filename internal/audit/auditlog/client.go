@@ -18,29 +18,29 @@ import (
 	"github.com/project-locks/gateway/internal/adminapi"
 )
 
-// clientPage is the number of events that a Question asks for in one request.
+// clientPage is the maximum number of events that a Question fetches per request.
 const clientPage = 5000
 
-// Question is a search at a gateway's /audit.
+// Question is a search request for a gateway's /audit endpoint.
 type Question struct {
 	Admin   *url.URL   // URL of the admin listener; it may contain a password
 	Filters url.Values // query parameters, named as in [Filters]
 	Limit   int        // maximum number of events
 }
 
-// Answer sums up the result of a Question, and says which events may be missing from it.
+// Answer summarizes the result of a Question, including which events may be missing.
 type Answer struct {
 	Events     int       // number of events found
-	More       bool      // there are older events, or the search ended before it had read all
-	ReadBackTo time.Time // how far back the search has read; only set with More
-	Coverage   string    // description of how far back the history reaches; empty with More
-	Short      bool      // events were dropped, or the history doesn't reach as far back as the question
-	Expired    time.Time // if the question reaches further back, the time before which events were removed for their age
-	Omitted    string    // kinds of requests that get no event
+	More       bool      // older events exist, or the search stopped early
+	ReadBackTo time.Time // how far back the search got; valid only if More is set
+	Coverage   string    // description of how far back the history goes; empty if More is set
+	Short      bool      // events were dropped, or the history doesn't go back far enough
+	Expired    time.Time // retention cutoff, if the search extends to events that have aged out
+	Omitted    string    // kinds of requests that aren't recorded
 	Incomplete string    // why events may be missing
 }
 
-// Check returns an error if a gateway would refuse the filters. Only the gateway knows the names of projects.
+// Check returns an error if a gateway would refuse the filters. It can't check project names, which only the gateway knows.
 func (q Question) Check() error {
 	_, err := q.Query()
 	return err
@@ -50,15 +50,15 @@ func (q Question) Check() error {
 func (q Question) Query() (audit.Query, error) {
 	filters := maps.Clone(q.Filters)
 	if filters.Has("project") {
-		filters.Set("project", uuid.Nil.String()) // a placeholder, since the filter lock needs a project
+		filters.Set("project", uuid.Nil.String()) // placeholder, since the lock filter requires a project
 	}
 	query, err := ParseQuery(filters, nil)
 	query.ProjectID = ""
 	return query, err
 }
 
-// Ask runs the search. It calls found with each page of events, and with the answer so far. The latest page comes
-// first. Within a page, the oldest event comes first.
+// Ask runs the search, calling found with each page of events and the answer so far. Pages arrive newest first, but the
+// events within a page are oldest first.
 func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) error) (a Answer, err error) {
 	query, err := q.Query()
 	if err != nil {
@@ -81,7 +81,7 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 			return a, err
 		}
 
-		// Apply the filters here too, because the oldest gateways ignore those that they don't know. Later ones refuse them.
+		// Filter here too, because the earliest releases silently ignore unknown filters. Later releases refuse them.
 		entries = slices.DeleteFunc(entries, func(e *audit.Entry) bool { return !query.Matches(e) })
 		a = readAnswer(header, a.Events+len(entries))
 		if err := found(entries, a); err != nil {
@@ -106,13 +106,14 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 const onlyOneLockForm = "This gateway is too old to search for both the real and the masked name of the lock, so events may be missing; " +
 	"ask an upgraded one."
 
-// lacksLockForm reports whether a gateway has searched for only one form of a lock's name, as 0.16.0 and before do.
+// lacksLockForm reports whether the lock name has both a real and a masked form but the gateway searched for only one,
+// as 0.16.0 and earlier do.
 func lacksLockForm(q audit.Query, response http.Header) bool {
 	return hasTwoLockForms(q) && response.Get(headerLockForms) == ""
 }
 
 func readAnswer(header http.Header, events int) Answer {
-	next, _ := parseCursor(header.Get(headerCursor))                  // an invalid cursor is refused by the gateway when it's sent back
+	next, _ := parseCursor(header.Get(headerCursor))                  // the gateway refuses an invalid cursor on the next request
 	dropped, _ := strconv.Atoi(header.Get(headerDropped))             // 0 if it's missing
 	expired, _ := time.Parse(time.RFC3339, header.Get(headerExpired)) // zero if it's missing
 	return Answer{

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// LockEvents searches the events of a project's locks at a gateway's /audit.
+// LockEvents searches a project's lock events through a gateway's /audit endpoint.
 type LockEvents struct {
 	Admin *url.URL // URL of the admin listener; it may contain a password
 }
@@ -23,7 +23,7 @@ func (l LockEvents) Find(ctx context.Context, q audit.Query) (page audit.Page, i
 	target.RawQuery = parameters.Encode()
 	entries, header, err := getPage(ctx, target)
 
-	if err != nil && strings.Contains(err.Error(), "class") { // 0.15.0 and before refuse the classes of lock requests
+	if err != nil && strings.Contains(err.Error(), "class") { // 0.15.0 and earlier refuse the lock event classes
 		parameters.Del("class")
 		target.RawQuery = parameters.Encode()
 		entries, header, err = getPage(ctx, target)

@@ -14,27 +14,27 @@ import (
 )
 
 const (
-	// maxGaps is how many summaries of dropped events a Coverage adds up.
+	// maxGaps is the maximum number of dropped-event summaries that a Coverage adds up.
 	maxGaps = 100
 	// retrySpan is the longest time between the attempts of one request.
 	retrySpan = 10 * time.Minute
 )
 
-// Coverage says which events an Archive can have, so that people know what an empty result means.
+// Coverage describes how complete an Archive is, so that users can interpret an empty result.
 type Coverage struct {
-	Shared   bool                      // true if the archive has the events of all gateways
-	Reach    map[audit.Class]time.Time // how far back each class of events reaches; see audit.History
+	Shared   bool                      // true if the archive includes events from all gateways
+	Reach    map[audit.Class]time.Time // how far back each class goes; see audit.History
 	Dropped  int64                     // number of events that are known to be missing
 	LastDrop time.Time                 // events may be missing up to this time
 
-	lastGap time.Time                 // time of the latest drop that Dropped counts
+	lastGap time.Time                 // time of the latest drop included in Dropped
 	removed map[audit.Class]time.Time // for each class, the time up to which events were removed early
-	cutoff  time.Time                 // the time before which events are too old; zero if that is unknown
-	expired []audit.Class             // the classes that have had older events
-	silent  []history.Silence         // gateways that have stopped writing without closing
+	cutoff  time.Time                 // events before this time have aged out; zero if unknown
+	expired []audit.Class             // classes that had events older than cutoff
+	silent  []history.Silence         // gateways that stopped writing without a clean shutdown
 }
 
-// lossReporter is a history that knows of losses that no summary event of class Gap reports.
+// lossReporter is implemented by histories that track losses not reported by any Gap event.
 type lossReporter interface {
 	Losses(ctx context.Context) (history.Losses, error)
 }
@@ -46,7 +46,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 	}
 
 	state := a.state()
-	// Read the losses before the summaries, so that a loss that gets its summary in between isn't missed.
+	// Read the losses before the summaries. Otherwise a loss summarized between the two reads would be missed.
 	var losses history.Losses
 	if keeper, ok := a.writer.history.(lossReporter); ok {
 		var err error
@@ -63,7 +63,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 	c := Coverage{Shared: true, Reach: reachOf(state.waiting), removed: losses.Removed, silent: losses.Silent}
 	maps.Copy(c.Reach, stored)
 
-	// A class whose oldest events are too old, but not removed yet, reaches back to the cutoff.
+	// Also treat a class as expired if it extends to the cutoff, even if its oldest events haven't been removed yet.
 	c.cutoff = losses.Cutoff
 	c.expired = losses.Expired
 	for class, since := range stored {
@@ -72,7 +72,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 		}
 	}
 
-	// Count the dropped events: those that a summary reports, and those that have no summary yet.
+	// Count all dropped events, whether or not they've been summarized yet.
 	gaps, err := a.Find(ctx, audit.Query{Classes: []audit.Class{audit.Gap}, Limit: maxGaps})
 	for _, gap := range gaps.Entries {
 		c.Dropped += gap.Dropped
@@ -101,7 +101,7 @@ func (a *Archive) coverageInMemory() Coverage {
 	return c
 }
 
-// reachOf returns the time of the oldest entry of each class. The entries are sorted, the oldest first.
+// reachOf returns the time of the oldest entry in each class. entries must be sorted oldest first.
 func reachOf(entries []*audit.Entry) map[audit.Class]time.Time {
 	reach := map[audit.Class]time.Time{}
 	for _, e := range slices.Backward(entries) {
@@ -118,16 +118,16 @@ var classNames = []struct {
 	{audit.Unchanged, "other lock requests"}, {audit.Forwarded, "forwarded requests"},
 }
 
-// onlyMemory tells a report that the history isn't shared, also in the response of 0.9.0. So don't reword it.
+// onlyMemory must not be reworded. Reports match on it to detect an unshared history, including in responses from 0.9.0.
 const onlyMemory = "It's only this gateway's memory, so other gateways may know more."
 
 const inMemory = "The history is only in this gateway's memory; to search all gateways, set GATEWAY_AUDIT_HISTORY=store."
 
-// noLosses ends the coverage from a gateway of 0.16.0 or before, if that knows of no loss.
+// noLosses is the sentence that 0.16.0 and earlier append to the coverage text when they know of no losses.
 const noLosses = "No gateway has reported dropped events."
 
-// ExpiredFor returns the time before which a query's events were removed for their age. It returns the zero time if the
-// query starts later, or if the history never had such old events.
+// ExpiredFor returns the time before which events matching q have aged out. It returns the zero time if the query
+// starts later or the history never held events that old.
 func (c Coverage) ExpiredFor(q audit.Query) time.Time {
 	isWanted := func(class audit.Class) bool { return len(q.Classes) == 0 || slices.Contains(q.Classes, class) }
 	if q.Since.Before(c.cutoff) && slices.ContainsFunc(c.expired, isWanted) {
@@ -136,7 +136,7 @@ func (c Coverage) ExpiredFor(q audit.Query) time.Time {
 	return time.Time{}
 }
 
-// String says when the history begins, and what it has lost since.
+// String describes when the history begins and what it has lost since.
 func (c Coverage) String() string {
 	reach := "The history is empty."
 	if start := c.start(); !start.IsZero() {
@@ -149,8 +149,8 @@ func (c Coverage) String() string {
 	return strings.TrimSpace(reach + " " + c.losses(time.Time{}, nil))
 }
 
-// start returns the time of the oldest event, or the zero time. It holds for every class that hasn't had events removed
-// early: if the first event of such a class is later, there were none before it.
+// start returns the time of the oldest event, or the zero time if there is none. Any class that hasn't had events
+// removed early is complete from this time on, even if its own first event came later.
 func (c Coverage) start() (start time.Time) {
 	for _, kind := range classNames {
 		if since, ok := c.Reach[kind.class]; ok && (start.IsZero() || since.Before(start)) {
@@ -160,8 +160,8 @@ func (c Coverage) start() (start time.Time) {
 	return start
 }
 
-// Incomplete says why a page may lack events that match its query. It returns "" if no loss is known in the period
-// that the page covers.
+// Incomplete explains why page may be missing events that match q. It returns "" if there are no known losses in the
+// page's time range.
 func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	since := q.Since
 	isOwnID := q.RequestID != "" || HasOwnID(page.Entries, q.ID)
@@ -174,8 +174,8 @@ func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	return c.losses(since, q.Classes)
 }
 
-// For returns as much of the coverage as could change the answer to a query. Once a request is found by its own id, that
-// is only why some of its attempts may be missing.
+// For describes the parts of the coverage that could affect the result of q. If a request was found by its own request
+// id, For explains only why some of its attempts may be missing.
 func (c Coverage) For(q audit.Query, page audit.Page) string {
 	switch {
 	case !HasOwnID(page.Entries, cmp.Or(q.RequestID, q.ID)):
@@ -186,7 +186,7 @@ func (c Coverage) For(q audit.Query, page audit.Page) string {
 	return c.Incomplete(q, page)
 }
 
-// losses returns a sentence for each kind of loss after since. If classes is empty, all classes count.
+// losses returns a sentence for each kind of loss since the given time. An empty classes means all classes.
 func (c Coverage) losses(since time.Time, classes []audit.Class) string {
 	var sentences []string
 	if c.Dropped > 0 && c.lastGap.After(since) {
@@ -209,7 +209,7 @@ func (c Coverage) droppedText() string {
 	return fmt.Sprintf("At least %d events were dropped before %s; the audit log has them.", c.Dropped, timeText(c.lastGap))
 }
 
-// removals lists the classes that had events after since removed early, like "renewals up to 10:04:05 UTC".
+// removals lists the classes that lost events to early removal since the given time, like "renewals up to 10:04:05 UTC".
 func (c Coverage) removals(since time.Time, classes []audit.Class) string {
 	var parts, times []string
 	for _, kind := range classNames {
@@ -237,7 +237,7 @@ func silenceText(silent []history.Silence) string {
 
 func timeText(t time.Time) string { return formatTime(t, time.TimeOnly) }
 
-// formatTime formats a time of day in UTC, with its date unless that is today.
+// formatTime formats t in UTC, omitting the date if it's today.
 func formatTime(t time.Time, layout string) string {
 	today := time.Now().UTC().Format(time.DateOnly + " ")
 	return strings.TrimPrefix(t.UTC().Format(time.DateOnly+" "+layout+" UTC"), today)

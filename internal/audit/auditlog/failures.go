@@ -12,17 +12,17 @@ import (
 // FailureSpan is how far back RecentFailures reads, unless it reaches one of its limits.
 const FailureSpan = 5 * time.Minute
 
-// The limits of RecentFailures. The history reads in steps, so a page has up to half as many events again as failureScan, and
-// all pages together have about 100,000.
+// Limits for RecentFailures. The history reads in batches, so one page may scan up to 1.5 times failureScan events, and
+// all pages together scan about 100,000.
 const (
 	failurePages = 5
 	failureScan  = 16_000
-	maxFailures  = 5000 // events with one of the report.FailureStatuses
+	maxFailures  = 5000 // maximum number of events with a status in report.FailureStatuses
 	failureTime  = time.Second
 )
 
-// RecentFailures returns a sentence about the forwarded requests that have failed lately, or "" if they're only a few. It
-// leaves out routes with alarm: false.
+// RecentFailures returns a sentence summarizing recently failed forwarded requests, or "" if there were only a few. It
+// ignores routes configured with "alarm: false".
 func (s Search) RecentFailures(ctx context.Context) (string, error) {
 	if s.Forwarded == "" || s.Forwarded == configs.AuditOff {
 		return "", nil
@@ -54,7 +54,7 @@ func (s Search) RecentFailures(ctx context.Context) (string, error) {
 	return failures.Sentence(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsOfOneGateway: !coverage.Shared}), nil
 }
 
-// readFailures calls add with the latest events of a query. If it stops at a limit, it returns where.
+// readFailures calls add with the most recent events that match q. If it hits a limit, it returns the position where it stopped.
 func (s Search) readFailures(ctx context.Context, q audit.Query, add func(*audit.Entry)) (next audit.Position, err error) {
 	q.Limit = maxFailures
 	q.MaxScan = failureScan

@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// isDeleted reports whether out is a file without a name, so that what is written to it is lost.
+// isDeleted reports whether out is an unlinked file, in which case anything written to it is lost.
 func isDeleted(out io.Writer) bool {
 	file, ok := out.(*os.File)
 	if !ok {

@@ -10,34 +10,35 @@ import (
 )
 
 const (
-	floodEvents = 50 // number of events that each Flood gets in a period
+	floodEvents = 50 // events recorded per Flood per period
 	floodPeriod = 10 * time.Second
-	maxFloods   = 1000 // number of floods that are counted; further ones are counted without their project
+	maxFloods   = 1000 // floods tracked separately; any more are merged across projects
 
-	// Beyond floodEvents, each caller still gets its first events, so that a busy one doesn't hide the others.
+	// Even after floodEvents is reached, each caller's first few requests are recorded so that a busy caller can't hide
+	// the others.
 	callerEvents    = 3
-	maxCallers      = 100  // number of callers that are counted in each Flood
-	maxCallerEvents = 2000 // number of such extra events for all floods in a period
+	maxCallers      = 100  // callers tracked per Flood
+	maxCallerEvents = 2000 // cap on these extra events per period, across all floods
 
-	// A customer who is over its quota asks support about its request ids, so such a flood gets more events. The
-	// refusals of a known key get as many lines, but only in the log, so that a leaked key can't flush the history.
+	// Over-quota floods get more events because those customers contact support with request ids. Refusals of a known
+	// key get the same allowance, but only in the log, so that a leaked key can't be used to flush the history.
 	quotaEvents    = 1000
-	maxQuotaEvents = 5000 // number of such extra events for all floods in a period, and separately of such extra lines
+	maxQuotaEvents = 5000 // per-period cap across all floods, applied separately to these extra events and extra lines
 )
 
-// Flood is a group of requests that no quota limits. Only the first ones in a period get an event, and a
-// summary counts the rest. Otherwise anyone could fill the disk.
+// Flood identifies a group of requests whose volume isn't bounded by any quota. Only the first requests in each period
+// are recorded individually, and the rest are counted in a summary. Otherwise anyone could fill the disk.
 //
-// The zero Flood stands for the lock requests of callers without permission to use locks.
+// The zero Flood represents lock requests from callers without permission to use locks.
 type Flood struct {
 	Operation string
 	ProjectID string
 	Status    int
-	OverQuota bool // a quota has refused the requests, and their credential isn't one that every visitor has
-	KnownKey  bool // the gateway has refused the requests, and knows whose credential they have
-	BrokeOff  bool // these aren't further requests, but responses that broke off
+	OverQuota bool // refused by a quota, and the credential isn't a public one shared by all visitors
+	KnownKey  bool // refused by the gateway, but the credential's owner is known
+	BrokeOff  bool // the events are interrupted responses rather than new requests
 
-	EndedBy string // the side that has ended the streams; empty unless these are end events
+	EndedBy string // which side ended the streams; set only for end events
 
 	logged    bool // the audit log gets every request; only the history is limited
 	anonymous bool // the requests have no credential
@@ -48,24 +49,24 @@ type Caller struct {
 	UserID, KeyID, Address string
 }
 
-// floods are the counts of the current period.
+// floods holds the counters for the current period.
 type floods struct {
 	mu           sync.Mutex
 	counts       map[Flood]*floodCount // nil between periods
-	callerEvents int                   // number of extra events that were granted to callers
-	quotaEvents  int                   // number of extra events that were granted to floods over a quota
-	keyLines     int                   // number of extra lines that were granted to floods of known keys
+	callerEvents int                   // extra events granted to individual callers
+	quotaEvents  int                   // extra events granted to over-quota floods
+	keyLines     int                   // extra log lines granted to known-key floods
 }
 
 type floodCount struct {
 	requests int64
-	lines    int64          // number of requests that are in the log
-	events   int64          // number of those that are in the history too
-	callers  map[Caller]int // number of events of each caller
+	lines    int64          // requests written to the log
+	events   int64          // requests also written to the history
+	callers  map[Caller]int // event count per caller
 }
 
-// Choose counts a request, and returns where it gets an event of its own. Elsewhere, a summary counts it. least is
-// Nowhere, or LogOnly for a request that needs a line even in a flood.
+// Choose counts a request and returns where it should be recorded individually. Wherever it's left out, it's counted in
+// a summary instead. Pass LogOnly as least if the request must be logged even during a flood, and Nowhere otherwise.
 func (l *Log) Choose(flood Flood, caller Caller, least Destination) Destination {
 	f := &l.floods
 	f.mu.Lock()
@@ -96,7 +97,7 @@ func (l *Log) Choose(flood Flood, caller Caller, least Destination) Destination 
 	return LogOnly
 }
 
-// grantEvent reports whether a request of a flood gets an event in the history, and counts that event.
+// grantEvent reports whether the request should be recorded in the history, and if so, counts the event.
 func (f *floods) grantEvent(flood Flood, count *floodCount, caller Caller) bool {
 	switch {
 	case count.events < floodEvents:
@@ -113,8 +114,8 @@ func (f *floods) grantEvent(flood Flood, count *floodCount, caller Caller) bool 
 	return true
 }
 
-// countOf returns the counts of a flood, and creates them if necessary. Beyond maxFloods, a new flood is counted
-// without its project.
+// countOf returns the counters for flood, creating them if necessary. Once maxFloods is reached, it ignores the
+// ProjectID of new floods.
 func (f *floods) countOf(flood Flood) *floodCount {
 	if len(f.counts) >= maxFloods && f.counts[flood] == nil {
 		flood.ProjectID = ""
@@ -125,8 +126,8 @@ func (f *floods) countOf(flood Flood) *floodCount {
 	return f.counts[flood]
 }
 
-// allowsExtra reports whether a caller has had fewer than callerEvents events. A new caller is refused if too many
-// callers are counted already.
+// allowsExtra reports whether caller has had fewer than callerEvents events. It returns false for a new caller once
+// maxCallers is reached.
 func (c *floodCount) allowsExtra(caller Caller) bool {
 	if events, known := c.callers[caller]; known {
 		return events < callerEvents
@@ -134,8 +135,8 @@ func (c *floodCount) allowsExtra(caller Caller) bool {
 	return len(c.callers) < maxCallers
 }
 
-// summarize ends a period. The log and the history each get a summary of the requests that they lack, so that both add
-// up to the same.
+// summarize ends the current period. The log and the history each get a summary of the requests they skipped, so that
+// their totals agree.
 func (l *Log) summarize() {
 	l.floods.mu.Lock()
 	counts := l.floods.counts

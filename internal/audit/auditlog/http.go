@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
-// The body of /audit is an array of events, so everything else is in headers.
+// The /audit response body is a plain array of events, so metadata goes in headers.
 const (
 	headerCursor     = "X-Audit-Next-Cursor" // cursor for the next page, which has older events
 	headerCoverage   = "X-Audit-Coverage"    // Coverage.String; only on the last page
@@ -25,15 +25,15 @@ const (
 	headerExpired    = "X-Audit-Expired"     // Coverage.ExpiredFor; only on the last page
 	headerOmitted    = "X-Audit-Omitted"     // see Search.Omitted
 	headerIncomplete = "X-Audit-Incomplete"  // why events may be missing
-	headerLockForms  = "X-Audit-Lock-Forms"  // "both" if the lock was searched by its real and its masked name
+	headerLockForms  = "X-Audit-Lock-Forms"  // "both" if the search covered the lock's real and masked names
 )
 
 const searchTimeout = 5 * time.Second
 
-// Search serves GET /audit: the latest events that match, the oldest of them first.
+// Search serves GET /audit, which returns the most recent matching events in chronological order.
 type Search struct {
 	Archive   *Archive
-	Policy    *policy.Policy // provides the names of projects
+	Policy    *policy.Policy // resolves project names
 	Forwarded string         // GATEWAY_AUDIT_FORWARDED; empty if nothing is forwarded
 	IsStrict  bool           // GATEWAY_AUDIT_STRICT
 }
@@ -62,7 +62,7 @@ func (s Search) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			adminapi.Refuse(w, http.StatusServiceUnavailable, "history_unavailable", "Search the audit log, or try again: "+err.Error()+".")
 			return
 		}
-		// The history is unavailable, but this gateway has found the request in its own memory.
+		// The history is unavailable, but the request was found in this gateway's memory.
 		w.Header().Set(headerIncomplete, err.Error())
 	}
 

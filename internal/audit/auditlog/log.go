@@ -1,5 +1,5 @@
-// Package auditlog records a gateway's audit events, and finds them again. A [Log] writes them as lines, and
-// an [Archive] keeps them for searching. Requests wait only in [Log.Begin].
+// Package auditlog records and searches a gateway's audit events. A [Log] writes them as lines, and an [Archive] stores
+// them for searching. Only [Log.Begin] blocks a request.
 package auditlog
 
 import (
@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/logqueue"
 )
 
-// Log writes a line of JSON for each event, through a queue.
+// Log queues events and writes each one as a line of JSON.
 type Log struct {
 	config Config
 	queue  *logqueue.Queue
@@ -24,8 +24,8 @@ type Log struct {
 // Config configures a Log.
 type Config struct {
 	Gateway string             // name of this instance
-	Keep    func(*audit.Entry) // called with each event, to keep it for searching
-	Logger  *slog.Logger       // nil: the default logger
+	Keep    func(*audit.Entry) // called to store each event for searching
+	Logger  *slog.Logger       // if nil, the default logger is used
 }
 
 // New returns a Log that writes to out.
@@ -36,15 +36,15 @@ func New(out io.Writer, config Config) *Log {
 // Destination says where a request is recorded.
 type Destination int
 
-// The destinations, from the least to the most.
+// Destinations, from narrowest to widest.
 const (
 	Nowhere Destination = iota
 	LogOnly
 	Everywhere // both the log and the history
 )
 
-// Begin writes a request's first line, and waits until the operating system has it. After an error, the line may still
-// be written later.
+// Begin writes the line that marks the start of a request and blocks until it has been handed to the operating system.
+// On error, the line may still be written later.
 func (l *Log) Begin(e audit.Event) error { return l.queue.WriteAndWait(maskedEntry(&e).Line) }
 
 // Add records an event in the log and the history.
@@ -63,14 +63,14 @@ func (l *Log) AddTo(destination Destination, e audit.Event) {
 	l.write(entry)
 }
 
-// maskedEntry encodes an event. The event of every request passes through here.
+// maskedEntry masks and encodes an event. Every request's event passes through it.
 func maskedEntry(e *audit.Event) *audit.Entry {
 	MaskNames(e)
 	return audit.NewEntry(*e)
 }
 
-// MaskNames masks the credentials that a client has put into an event's names. Paths and headers are masked earlier,
-// because they have to be shortened afterwards.
+// MaskNames masks any credentials in the event's client-supplied names. Paths and headers are masked earlier, because
+// that must happen before they're truncated.
 func MaskNames(e *audit.Event) {
 	e.LockKey = mask.Name(e.LockKey)
 	e.Holder = mask.Name(e.Holder)
@@ -79,14 +79,14 @@ func MaskNames(e *audit.Event) {
 }
 
 // AddOverQuota records a lock request that was refused with 429. The audit log gets every such request. The history
-// gets only a project's first ones and a summary, so that one project can't push out the events of all others.
+// gets only the first ones from each project plus a summary, so that one project can't evict everyone else's events.
 func (l *Log) AddOverQuota(e audit.Event, caller Caller) {
 	flood := Flood{ProjectID: e.ProjectID, Status: e.Status, OverQuota: true, logged: true}
 	l.AddTo(l.Choose(flood, caller, LogOnly), e)
 }
 
-// AddAnonymous is like AddOverQuota, but for a request without a credential. No quota limits such requests. It returns
-// where the event went.
+// AddAnonymous is like AddOverQuota but for requests without a credential, which aren't subject to any quota. It
+// returns where the event was recorded.
 func (l *Log) AddAnonymous(e audit.Event, caller Caller) Destination {
 	flood := Flood{
 		Operation: e.Operation, Status: e.Status, BrokeOff: e.Code == eventcode.Incomplete, EndedBy: e.EndedBy,
@@ -98,7 +98,7 @@ func (l *Log) AddAnonymous(e audit.Event, caller Caller) Destination {
 	return destination
 }
 
-// write ignores errors, because the queue counts and logs what it loses.
+// write queues the entry's line. It ignores errors because the queue counts and logs lost lines itself.
 func (l *Log) write(entry *audit.Entry) {
 	if isRoutine(entry) {
 		_, _ = l.queue.WriteLater(entry.Line)
@@ -107,8 +107,8 @@ func (l *Log) write(entry *audit.Entry) {
 	_, _ = l.queue.Write(entry.Line)
 }
 
-// isRoutine reports whether an event is a successful forwarded request that doesn't depend on a lock, or the ordinary end
-// of a stream. Only such events may wait for more before they're written, because a crash loses what waits.
+// isRoutine reports whether e records either a successful forwarded request that doesn't depend on a lock or the normal
+// end of a stream. Only these events may be held back for batching, because buffered events are lost in a crash.
 func isRoutine(e *audit.Entry) bool {
 	isOrdinaryEnd := e.Operation == audit.Stream && !eventcode.IsByGateway(e.EndedBy)
 	return (e.Operation == audit.Forward || isOrdinaryEnd) && e.OK() && e.LockKey == "" && e.Summary == ""
@@ -125,7 +125,7 @@ func (l *Log) Err() error {
 // Lost returns the number of lines that were lost.
 func (l *Log) Lost() uint64 { return l.queue.Lost() }
 
-// Close writes the remaining events, until ctx ends.
+// Close flushes the remaining events, giving up when ctx is done.
 func (l *Log) Close(ctx context.Context) error {
 	l.summarize()
 	return l.queue.Close(ctx)

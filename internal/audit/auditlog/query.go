@@ -22,18 +22,18 @@ const (
 	maxScan     = 100_000 // maximum number of events that one search reads
 )
 
-// Filters are the parameters of /audit that choose events.
+// Filters lists the /audit parameters that select events.
 var Filters = slices.Concat([]string{"id", "request_id", "proxy_request_id", "lock", "operation", "longer_than"}, TrafficFilters)
 
-// TrafficFilters are the filters that a report on forwarded requests takes.
+// TrafficFilters lists the filters accepted by a traffic report.
 var TrafficFilters = []string{
 	"project", "plan", "user", "key", "client", "status", "path", "route", "endpoint", "upstream", "slower_than", "since", "until",
 }
 
-// Parameters are the parameters of the console's search. /audit also takes class, which is only for programs.
+// Parameters lists the console's search parameters. /audit also accepts "class", which is meant for programmatic use only.
 var Parameters = append([]string{"limit", "cursor"}, Filters...)
 
-// ParseQuery reads the parameters of /audit. The policy has the names of projects.
+// ParseQuery parses the /audit parameters, using the policy to resolve project names.
 func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	q := audit.Query{Limit: defaultPage, MaxScan: maxScan}
 	if values.Has("id") || values.Has("request_id") {
@@ -66,7 +66,7 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	)
 	q.LockKey = lock.key
 	q.LockPrefix = lock.prefix
-	if len(q.Classes) == 0 && isOnlyForwarded(q) { // the history then reads no lock's events
+	if len(q.Classes) == 0 && isOnlyForwarded(q) { // lets the history skip lock events
 		q.Classes = []audit.Class{audit.Forwarded}
 	}
 
@@ -83,7 +83,7 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	return q, nil
 }
 
-// isOnlyForwarded reports whether a query can only match events of the class Forwarded.
+// isOnlyForwarded reports whether q applies only to events in the Forwarded class.
 func isOnlyForwarded(q audit.Query) bool {
 	hasTarget := cmp.Or(q.PathPrefix, q.Route, q.Endpoint, q.Upstream) != ""
 	hasMember := q.ProxyRequestID != "" || q.Plan != "" || q.LongerThan > 0
@@ -91,7 +91,7 @@ func isOnlyForwarded(q audit.Query) bool {
 	return hasTarget || hasMember || hasOperation || slices.Equal(q.Classes, []audit.Class{audit.Forwarded})
 }
 
-// read parses a parameter into a field, if it's given. The error of parse must complete the sentence "NAME must be ...".
+// read parses the named parameter into field if it's present. Errors from parse must complete the sentence "NAME must be ...".
 func read[T any](values url.Values, name string, field *T, parse func(string) (T, error)) (err error) {
 	if !values.Has(name) {
 		return nil

@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	reachInterval = 5 * time.Minute // time between two reads; it's long because some providers charge for each command
+	reachInterval = 5 * time.Minute // time between reads; long because some providers charge per command
 	reachTimeout  = time.Second
 )
 
-// ReachMeter measures how far back an Archive reaches, for metrics.
+// ReachMeter measures how far back an Archive goes, for use in metrics.
 type ReachMeter struct {
 	archive *Archive
 
@@ -25,8 +25,8 @@ type ReachMeter struct {
 // NewReachMeter returns a ReachMeter.
 func NewReachMeter(a *Archive) *ReachMeter { return &ReachMeter{archive: a} }
 
-// Read returns the age of the oldest event of each class at the last measurement, or 0 for a class without events.
-// It returns nothing until the history has been read once.
+// Read returns the age of the oldest event in each class as of the last measurement, or 0 for an empty class. It
+// returns nil until the history has been read successfully.
 func (m *ReachMeter) Read() map[audit.Class]time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -8,18 +8,18 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// Limits of the events kept in memory.
+// Limits on the events kept in memory.
 const (
 	recentEvents = 10_000
 	recentBytes  = 16 << 20 // total size of their lines
 )
 
-// recentEntries has the latest entries, bounded by number and size.
+// recentEntries holds the most recent entries, bounded by count and size.
 type recentEntries struct {
 	maxEntries, maxBytes int
 
 	mu      sync.Mutex
-	entries []*audit.Entry // the oldest first
+	entries []*audit.Entry // oldest first
 	bytes   int
 	dropped time.Time // end time of the latest entry that was dropped
 }
@@ -28,7 +28,7 @@ func newRecentEntries(entries, bytes int) *recentEntries {
 	return &recentEntries{maxEntries: entries, maxBytes: bytes}
 }
 
-// add adds an entry, and drops the oldest ones if necessary.
+// add appends an entry, evicting the oldest ones if necessary.
 func (r *recentEntries) add(e *audit.Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -43,7 +43,7 @@ func (r *recentEntries) add(e *audit.Entry) {
 	r.bytes += len(e.Line)
 }
 
-// snapshot copies the list but not the entries, so add never waits for a search.
+// snapshot returns a shallow copy of the list so that searches never block add.
 func (r *recentEntries) snapshot() []*audit.Entry {
 	r.mu.Lock()
 	defer r.mu.Unlock()

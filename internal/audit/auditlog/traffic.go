@@ -13,13 +13,14 @@ import (
 	"github.com/project-locks/gateway/internal/audit/report"
 )
 
-// This file reads the history for a report: through an admin listener for the command, and directly for the console.
+// This file reads the history for traffic reports. The CLI goes through the admin listener, and the console reads the
+// archive directly.
 
-// TrafficSpan is how far back a report reads by default. An hour would hide an incident of ten minutes.
+// TrafficSpan is how far back a report reads by default. A full hour would obscure a ten-minute incident.
 const TrafficSpan = 15 * time.Minute
 
-// WithTrafficSpan returns the filters of a report with a fixed start and end. The limit is zero unless the report tries
-// one. The error is that of an invalid time.
+// WithTrafficSpan returns a copy of filters with absolute start and end times. tried is the limit that the report
+// simulates, or zero if there is none. It returns an error if a time is invalid.
 func WithTrafficSpan(filters url.Values, tried report.Limit, now time.Time) (url.Values, error) {
 	var since, until time.Time
 	if err := readTimes(filters, now, &since, &until); err != nil {
@@ -40,8 +41,8 @@ func WithTrafficSpan(filters url.Values, tried report.Limit, now time.Time) (url
 	return fixed, nil
 }
 
-// defaultStart returns where a report begins if it has no since. A trial of a long limit begins with a window, because it
-// would miss the refusals of a window that it reads only in part.
+// defaultStart returns a report's start time when "since" isn't given. When simulating a limit with a long period, it
+// starts on a window boundary, because reading a partial window would undercount refusals.
 func defaultStart(until time.Time, tried report.Limit) time.Time {
 	if tried.LeastSpan() <= TrafficSpan {
 		return until.Add(-TrafficSpan)
@@ -49,8 +50,8 @@ func defaultStart(until time.Time, tried report.Limit) time.Time {
 	return until.Add(-tried.LeastSpan()).Truncate(tried.Period())
 }
 
-// AskTraffic calls found with each page of the events that a report on these filters needs, the latest page first. That
-// includes events which the filters don't select, so the report has to apply them. The filters need since and until.
+// AskTraffic fetches the events needed for a report and calls found with each page, newest first. The pages include
+// events that don't match filters, so the report must filter them itself. filters must include "since" and "until".
 func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found func([]*audit.Entry, Answer)) (report.Source, error) {
 	q := Question{Admin: admin, Filters: url.Values{}, Limit: math.MaxInt}
 	for _, name := range []string{"project", "status", "since", "until"} { // see report.WithoutDetails
@@ -63,7 +64,7 @@ func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found f
 		return report.Source{}, err
 	}
 
-	// Ask for the setting first, because a search for errors wouldn't mention it.
+	// Probe for GATEWAY_AUDIT_FORWARDED first, because the response to an errors-only search wouldn't mention it.
 	source := report.Source{End: query.Until}
 	if source.Omits, err = askSetting(ctx, &q); err != nil {
 		return source, err
@@ -73,23 +74,23 @@ func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found f
 
 	var incomplete string
 	answer, err := q.Ask(ctx, func(page []*audit.Entry, soFar Answer) error {
-		incomplete = cmp.Or(soFar.Incomplete, incomplete) // each page knows the losses since its own start
+		incomplete = cmp.Or(soFar.Incomplete, incomplete) // each page reports all losses since its own start
 		found(page, soFar)
 		return nil
 	})
 	source.Losses = trafficLosses(incomplete, answer.Expired, !strings.Contains(answer.Coverage, onlyMemory))
-	if isOf090 := source.LacksEndEvents && !q.Filters.Has("operation"); isOf090 && answer.Short && len(source.Losses) == 0 { // it doesn't say what has expired
+	if isOf090 := source.LacksEndEvents && !q.Filters.Has("operation"); isOf090 && answer.Short && len(source.Losses) == 0 { // 0.9.0 doesn't report expiry
 		source.Losses = []string{"If there were earlier events, they're only in the log files. " + answer.Coverage}
 	}
 	return source, err
 }
 
-// trafficSelectors are the filters that select a report's events, for ever older gateways: 0.12.0 lacks class, and 0.9.0
-// lacks operation.
+// trafficSelectors lists the filters that select a report's events, with fallbacks for progressively older gateways:
+// 0.12.0 doesn't support "class", and 0.9.0 doesn't support "operation".
 var trafficSelectors = []url.Values{{"class": {string(audit.Forwarded)}}, {"operation": {audit.Forward}}, {}}
 
-// askSetting returns what a gateway says about the forwarded requests that it doesn't record. It adds the first of
-// trafficSelectors that the gateway knows to the question.
+// askSetting returns the gateway's note about which forwarded requests it doesn't record. It also adds to q the first
+// of trafficSelectors that the gateway supports.
 func askSetting(ctx context.Context, q *Question) (omits string, err error) {
 	ignore := func([]*audit.Entry, Answer) error { return nil }
 
@@ -107,7 +108,7 @@ func askSetting(ctx context.Context, q *Question) (omits string, err error) {
 	return settingIn(answer.Omitted), err
 }
 
-// settingIn returns the sentence about GATEWAY_AUDIT_FORWARDED among those of Omitted, or "".
+// settingIn extracts the sentence about GATEWAY_AUDIT_FORWARDED from omitted. It returns "" if there is none.
 func settingIn(omitted string) string {
 	for _, sentence := range []string{omitsForwarded, omitsSuccesses} {
 		if strings.Contains(omitted, sentence) {
@@ -117,15 +118,15 @@ func settingIn(omitted string) string {
 	return ""
 }
 
-// A page of ReadTraffic ends once the history has read trafficScan events. It reads in large steps, so if trafficPage ended
-// the page, half of what it has read would be dropped, and read again for the next one.
+// ReadTraffic pages are meant to end at trafficScan, not trafficPage. The history reads in large batches, so cutting a
+// page off at trafficPage would discard half of the events read, only to read them again for the next page.
 const (
 	trafficScan = 5000
 	trafficPage = 15_000 // maximum number of events in memory at a time
 )
 
-// ReadTraffic is like AskTraffic, but reads the archive directly, and calls add with each event. After the time limit, it
-// begins no further page, and the source says how far back it has read.
+// ReadTraffic is like AskTraffic but reads the archive directly and calls add with each event. It stops fetching pages
+// once the time limit passes, in which case the returned Source says how far back it got.
 func (s Search) ReadTraffic(ctx context.Context, filter audit.Query, limit time.Duration, add func(*audit.Entry)) (report.Source, error) {
 	q := report.WithoutDetails(filter)
 	q.Limit = trafficPage
@@ -157,13 +158,13 @@ func (s Search) ReadTraffic(ctx context.Context, filter audit.Query, limit time.
 	expired := coverage.ExpiredFor(q)
 	if !page.Next.IsZero() {
 		source.ReadBackTo = time.Unix(0, page.Next.UnixNano)
-		expired = time.Time{} // the search hasn't got that far
+		expired = time.Time{} // the search didn't get that far
 	}
 	source.Losses = trafficLosses(coverage.Incomplete(q, page), expired, coverage.Shared)
 	return source, nil
 }
 
-// trafficLosses says which events a history lacks. A history that is just new lacks none.
+// trafficLosses describes which events are missing from the history. A history isn't considered incomplete just because it's new.
 func trafficLosses(incomplete string, expired time.Time, isShared bool) (sentences []string) {
 	if incomplete != "" {
 		sentences = append(sentences, "The history is missing events in this time range. "+incomplete+" "+report.UseTheLog)

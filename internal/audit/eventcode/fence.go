@@ -5,16 +5,16 @@ import (
 	"strings"
 )
 
-// LeaseEnded is the code of a request whose fence doesn't name the lock's current lease.
+// LeaseEnded is the code for a request whose fencing token doesn't match the lock's current lease.
 const LeaseEnded = "lease_ended"
 
 const sentFence = "the request sent "
 
-// SentFence returns the reason for LeaseEnded. Only that has the request's fencing token: the event's own is that of the
-// current lease.
+// SentFence returns the reason for a LeaseEnded event. The reason is the only record of the fencing token that the
+// request sent, since the event's FencingToken belongs to the current lease.
 func SentFence(token int64) string { return sentFence + strconv.FormatInt(token, 10) }
 
-// ParseSentFence is the inverse of SentFence. It returns 0 for any other reason, like the empty one of 0.16.0.
+// ParseSentFence is the inverse of SentFence. It returns 0 for any other reason, such as the empty one that 0.16.0 records.
 func ParseSentFence(reason string) int64 {
 	digits, isFence := strings.CutPrefix(reason, sentFence)
 	token, err := strconv.ParseInt(digits, 10, 64)

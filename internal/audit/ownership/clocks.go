@@ -8,24 +8,25 @@ import (
 )
 
 const (
-	// maxSkew is how far a gateway's clock is assumed to be from the store's at most, if no event compares the two.
+	// maxSkew is the assumed maximum skew between a gateway's clock and the store's when no event is available to measure it.
 	maxSkew = 5 * time.Second
-	// maxSampleAge is how long a comparison of two clocks is trusted, because they drift.
+	// maxSampleAge is how long a skew measurement is trusted, since clocks drift.
 	maxSampleAge = 10 * time.Minute
 	// maxDrift is how much two clocks may drift apart in a second.
 	maxDrift = 100 * time.Microsecond
 )
 
-// clocks compares gateways' clocks with the store's, using a lock's events: an acquire or a renewal has both times.
+// clocks estimates the skew between each gateway and the store from a lock's events. Acquires and renewals carry
+// timestamps from both clocks.
 type clocks []*audit.Entry
 
-// requestTime is when a request was in progress, on the store's clock.
+// requestTime is the interval during which a request was in flight, on the store's clock.
 type requestTime struct {
 	start, end time.Time
-	tolerance  time.Duration // how far both may be off
+	tolerance  time.Duration // maximum error in start and end
 }
 
-// timeOf converts a request's times, using the most precise comparison of its gateway's clock with the store's.
+// timeOf converts a request's times to the store's clock, using the most precise skew sample for its gateway.
 func (c clocks) timeOf(e *audit.Entry) requestTime {
 	best := requestTime{e.Time, e.End(), maxSkew}
 	for _, sample := range c {
@@ -34,8 +35,8 @@ func (c clocks) timeOf(e *audit.Entry) requestTime {
 			continue
 		}
 
-		// The store decided at some moment during the sample: at its end after a wait, or at its start if the response was
-		// slow. The event doesn't say which, so assume the smallest difference between the clocks that fits.
+		// The store made its decision at some point during the sample request: near the end if the request waited, or
+		// near the start if the response was slow. The event doesn't say which, so assume the smallest skew that fits.
 		decided, isExact := decidedAt(sample)
 		least := decided.Sub(sample.End())
 		most := decided.Sub(sample.Time)
@@ -52,7 +53,7 @@ func (c clocks) timeOf(e *audit.Entry) requestTime {
 	return best
 }
 
-// isBefore reports whether one request had certainly ended when another one arrived.
+// isBefore reports whether first definitely ended before second arrived.
 func (c clocks) isBefore(first, second *audit.Entry) bool {
 	if first.Gateway == second.Gateway {
 		return first.End().Before(second.Time)
@@ -62,8 +63,8 @@ func (c clocks) isBefore(first, second *audit.Entry) bool {
 	return b.start.Sub(a.end) > a.tolerance+b.tolerance
 }
 
-// decidedAt returns the store's time of a successful acquire or renewal. For other requests, and if the lease's deadline
-// has cut the TTL short, it returns the gateway's time.
+// decidedAt returns when a successful acquire or renewal happened on the store's clock. It falls back to the gateway's
+// clock for other requests, or if the lease's maximum lifetime cut the TTL short.
 func decidedAt(e *audit.Entry) (at time.Time, isExact bool) {
 	expiry := e.ExpiresAt.Time()
 	if !e.Extends() || expiry.Sub(e.AcquiredAt.Time()) >= lockcore.MaxLifetime {

@@ -11,10 +11,11 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// longestFailure is how long after the expiry a timely renewal is assumed to end at the latest.
+// longestFailure is how long past the lease's expiry a renewal that arrived in time is assumed to run, at most.
 const longestFailure = time.Minute
 
-// readFailures finds the owner's renewals that came in time, but didn't extend the lease. Later ones haven't caused the loss.
+// readFailures finds the owner's renewals that arrived in time but didn't extend the lease. Later renewals can't have
+// caused the loss.
 func (l *loss) readFailures(ctx context.Context) error {
 	extension := l.lease.extension
 	wasReleased := l.lease.release != nil && !l.isLate(l.lease.release)
@@ -23,7 +24,7 @@ func (l *loss) readFailures(ctx context.Context) error {
 	}
 
 	q := l.query(audit.Unchanged)
-	q.Operation = lockcore.Renew.String() // so that waiters can't use up the search
+	q.Operation = lockcore.Renew.String() // keep waiters' events from exhausting the search limit
 	q.Since = extension.Time.Add(-lookAhead)
 	if end := l.expiry().Add(longestFailure); end.After(q.Since) && end.Before(q.Until) {
 		q.Until = end
@@ -43,21 +44,22 @@ func (l *loss) readFailures(ctx context.Context) error {
 	return err
 }
 
-// wasTimely reports whether a request arrived before the expiry and the refusal, and certainly after the last extension.
+// wasTimely reports whether a request arrived before both the expiry and the refusal, and definitely after the last extension.
 func (l *loss) wasTimely(e *audit.Entry) bool {
 	request := l.clocks.timeOf(e)
 	seemsEarlier := request.start.Before(l.expiry()) && request.start.Before(l.clocks.timeOf(l.refusal).start)
 
-	// One of the two has to be certain, or a gateway whose clock is behind would turn a retry into the cause.
+	// At least one of the two orderings must be certain. Otherwise a retry on a gateway with a slow clock could be
+	// mistaken for the cause.
 	isEarlier := seemsEarlier && (!l.mayFollowExpiry(e) || l.clocks.isBefore(e, l.refusal))
 
-	// The store's time of the extension is exact, even if that request has waited for the lock.
+	// The store's timestamp for the extension is exact even if that request waited for the lock.
 	extended, isExact := decidedAt(l.lease.extension)
 	followsDecision := isExact && request.start.Sub(extended) > request.tolerance
 	return isEarlier && (followsDecision || l.clocks.isBefore(l.lease.extension, e))
 }
 
-// mayFollowExpiry reports whether a request may have arrived after the expiry, if its gateway's clock is behind.
+// mayFollowExpiry reports whether a request could have arrived after the expiry, allowing for clock skew.
 func (l *loss) mayFollowExpiry(e *audit.Entry) bool {
 	request := l.clocks.timeOf(e)
 	return l.expiry().Sub(request.start) <= request.tolerance
@@ -73,7 +75,7 @@ func (l *loss) failuresCaveat() string {
 	return ""
 }
 
-// failures describes the failed renewals. It's "" if there are none, or if the lease didn't last until its expiry.
+// failures describes the failed renewals. It returns "" if there are none or the lease ended before its expiry.
 func (l *loss) failures() string {
 	if len(l.failed) == 0 || !l.isLate(l.refusal) || l.wasReplacedEarly() {
 		return ""

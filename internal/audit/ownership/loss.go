@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	maxRefusals = 3       // refusals that are explained for one id
-	maxEvents   = 1000    // events that one query returns
-	maxScan     = 100_000 // events that one query reads
+	maxRefusals = 3       // maximum refusals explained per id
+	maxEvents   = 1000    // maximum events returned per query
+	maxScan     = 100_000 // maximum events scanned per query
 
 	// lookAhead is how far the search goes past a refusal. An earlier request can have a later event, if its response
 	// was slow or its gateway's clock is ahead.
@@ -28,18 +28,18 @@ const (
 // Source returns one page of events. isComplete is false if events between the query's Since and Until may be missing.
 type Source func(context.Context, audit.Query) (page audit.Page, isComplete bool, err error)
 
-// Refusals are the requests with lock_ownership_lost or lease_ended that are worth explaining: the latest attempt of the
+// Refusals collects the lock_ownership_lost and lease_ended events worth explaining: the latest attempt by each of the
 // last few owners.
 type Refusals []*audit.Entry
 
-// Add considers an event. Events have to come in order, the oldest first.
+// Add records e if it's a relevant refusal. Events must be added oldest first.
 func (r *Refusals) Add(e *audit.Entry) {
 	if !isLost(e) && !isFenced(e) {
 		return
 	}
 
 	all := slices.DeleteFunc(*r, func(earlier *audit.Entry) bool {
-		isSameSender := earlier.Owner == e.Owner && earlier.Reason == e.Reason // a fence's token is in the reason
+		isSameSender := earlier.Owner == e.Owner && earlier.Reason == e.Reason // Reason holds a fenced request's token
 		return isSameSender && isSameLock(earlier, e) && earlier.ProjectID == e.ProjectID
 	})
 	all = append(all, e)
@@ -58,13 +58,13 @@ func Scope(refusal *audit.Entry) audit.Query {
 	return audit.Query{ProjectID: refusal.ProjectID, LockPrefix: base, Until: refusal.End().Add(lookAhead)}
 }
 
-// Explain says how the lease behind one of the [Refusals] ended. The text contains names that clients have chosen.
+// Explain describes how the lease ended for one of the [Refusals]. The text contains client-supplied names.
 func Explain(ctx context.Context, source Source, refusal *audit.Entry) string {
 	text, _ := TryExplain(ctx, source, refusal)
 	return text
 }
 
-// TryExplain is like [Explain], and also reports whether the search succeeded. If it failed, the text only says why.
+// TryExplain is like [Explain] but also reports whether the search succeeded. On failure, text describes only the error.
 func TryExplain(ctx context.Context, source Source, refusal *audit.Entry) (text string, ok bool) {
 	l := loss{source: source, refusal: refusal}
 	text, err := l.explain(ctx)
@@ -74,7 +74,7 @@ func TryExplain(ctx context.Context, source Source, refusal *audit.Entry) (text 
 	if err != nil {
 		text = "The lock's events can't be searched for the end of the lease: " + strings.TrimSuffix(err.Error(), ".") + "."
 	}
-	return mask.Name(text), err == nil // events of 0.16.0 and before aren't masked
+	return mask.Name(text), err == nil // events from 0.16.0 and earlier aren't masked
 }
 
 func (l *loss) explain(ctx context.Context) (string, error) {
@@ -119,29 +119,29 @@ func (l *loss) explainLease(ctx context.Context) (string, error) {
 		return "", err
 	}
 
-	l.failuresErr = l.readFailures(ctx) // the rest of the answer holds without them
+	l.failuresErr = l.readFailures(ctx) // the rest of the explanation is valid even if this fails
 	return l.text(), nil
 }
 
-// loss is what is known about one refusal.
+// loss holds the evidence gathered to explain one refusal.
 type loss struct {
 	source  Source
 	refusal *audit.Entry
 
-	leases     []*Period // the lock's leases, the oldest first
+	leases     []*Period // the lock's leases, oldest first
 	clocks     clocks
-	readTo     time.Time // the time at which a limit ended the search; zero if it read everything
-	hasSkipped bool      // true if the search has left out events just after the refusal
+	readTo     time.Time // how far back the search got before hitting a limit; zero if it read everything
+	hasSkipped bool      // true if the search skipped events just after the refusal
 
 	lease       *Period      // the lease that the refused request was for
-	hasGaps     bool         // true if events after that lease's last one may be missing
-	unconfirmed *audit.Entry // a request since then that has failed, but may have been applied; may be nil
+	hasGaps     bool         // true if events may be missing after the lease's last event
+	unconfirmed *audit.Entry // a later request that failed but may have been applied, or nil
 
-	// The owner's renewals between that lease's last extension and its expiry. In a flood, the history has only some.
-	failed       []*audit.Entry // those that have failed, except with lock_ownership_lost
-	firstRefusal *audit.Entry   // the first with lock_ownership_lost, if it came before the refusal; may be nil
-	hasUnread    bool           // true if a limit ended the search for them
-	failuresErr  error          // why that search has failed; may be nil
+	// The owner's renewals between the lease's last extension and its expiry. During a flood, only some are recorded.
+	failed       []*audit.Entry // renewals that failed with anything but lock_ownership_lost
+	firstRefusal *audit.Entry   // first lock_ownership_lost renewal before refusal, or nil
+	hasUnread    bool           // true if the renewal search hit a limit
+	failuresErr  error          // error from the renewal search, if any
 }
 
 func (l *loss) query(classes ...audit.Class) audit.Query {
@@ -171,8 +171,8 @@ func (l *loss) readLeases(ctx context.Context) error {
 	return nil
 }
 
-// readAround returns a query's events. If they don't fit on a page, those before the refusal get a page of their own, so
-// that later ones can't use up the search.
+// readAround returns the events that match q. If they don't fit on one page, it fetches a separate page of events from
+// before the refusal so that later events can't crowd them out.
 func (l *loss) readAround(ctx context.Context, q audit.Query) (audit.Page, error) {
 	latest, _, err := l.source(ctx, q)
 	if err != nil || latest.Next.IsZero() {
@@ -187,7 +187,7 @@ func (l *loss) readAround(ctx context.Context, q audit.Query) (audit.Page, error
 	return page, err
 }
 
-// ownLeases returns the leases of the refused lock token, except those that certainly began after the refusal.
+// ownLeases returns the leases held with the refused lock token, excluding any that definitely began after the refusal.
 func (l *loss) ownLeases() []*Period {
 	own := slices.DeleteFunc(slices.Clone(l.leases), func(p *Period) bool { return p.owner != l.refusal.Owner })
 	for len(own) > 0 && l.beganAfterRefusal(own[len(own)-1]) {
@@ -210,8 +210,8 @@ func (l *loss) followsRefusal(e *audit.Entry) bool {
 	return e != nil && l.clocks.isBefore(l.refusal, e)
 }
 
-// findOtherSlot returns the lock token's latest acquire of another slot of the same lock, or nil. A client that ignores
-// the Location header renews the wrong key.
+// findOtherSlot returns the latest event in which the lock token acquired a different slot of the same lock, or nil.
+// This catches clients that ignore the Location header and renew the wrong key.
 func (l *loss) findOtherSlot(ctx context.Context) (*audit.Entry, error) {
 	base, _ := slots.Split(l.refusal.LockKey)
 	q := l.query(audit.Ownership)
@@ -228,7 +228,8 @@ func (l *loss) findOtherSlot(ctx context.Context) (*audit.Entry, error) {
 	return nil, err
 }
 
-// readUncertainty finds out whether anything may have happened to the lease, or its lock token, after its last event.
+// readUncertainty checks for gaps and unconfirmed requests that could have affected the lease or its lock token after
+// the lease's last event.
 func (l *loss) readUncertainty(ctx context.Context) error {
 	last := l.lastEvent()
 	q := l.query(audit.Ownership, audit.Renewal, audit.Unchanged) // a gap in any of them matters
@@ -259,10 +260,10 @@ func (l *loss) mayHaveApplied(e *audit.Entry) bool {
 	return isOwn || e.Operation == lockcore.ForceRelease.String()
 }
 
-// lastEvent returns the request that has the lease's last recorded expiry.
+// lastEvent returns the event that carries the lease's last recorded expiry.
 func (l *loss) lastEvent() *audit.Entry { return cmp.Or(l.lease.release, l.lease.extension) }
 
-// next returns the lease that had followed the lost one by the time of the refusal, or nil.
+// next returns the lease that followed the lost one, or nil if none had begun by the time of the refusal.
 func (l *loss) next() *Period {
 	later := l.leases[slices.Index(l.leases, l.lease)+1:]
 	if len(later) == 0 || l.beganAfterRefusal(later[0]) {

@@ -1,8 +1,8 @@
-// Package ownership works out from a lock's audit events who held it when, and how each lease ended.
+// Package ownership uses a lock's audit events to reconstruct who held the lock when, and how each lease ended.
 //
-// The events are incomplete: the history evicts renewals, and neither gateway locks free-all nor a loss of the store's
-// data leaves an event. Their times are on the clocks of several gateways, while a lease's times are on the store's. So
-// the package states only what the events prove, and otherwise says that it can't tell.
+// The events are incomplete: the history evicts renewals, and neither "gateway locks free-all" nor data loss in the
+// store leaves an event. Event times also come from several gateways' clocks, while lease times come from the store's.
+// The package therefore states only what the events prove, and otherwise says that it can't tell.
 package ownership
 
 import (
@@ -29,7 +29,7 @@ const (
 	Unseen    Ending = "no end was recorded by then"
 )
 
-// Period is the time in which one lease held a lock.
+// Period is the interval during which one lease held a lock.
 type Period struct {
 	Fence    int64
 	Holder   string
@@ -43,22 +43,22 @@ type Period struct {
 	lastSeen  time.Time // end of the latest request that saw the lease
 	expiresAt time.Time // latest known expiry
 
-	owner     string       // fingerprint of the lock token; empty if only others' requests have seen the lease
-	extension *audit.Entry // the acquire or renewal that the store has decided last; may be nil
+	owner     string       // lock token fingerprint; empty if the lease appears only in other clients' requests
+	extension *audit.Entry // the last acquire or renewal that the store applied; may be nil
 	release   *audit.Entry // the release or force release; may be nil
 }
 
 // Evidence is what's known about one lock.
 type Evidence struct {
-	Events  []*audit.Entry   // the oldest first
+	Events  []*audit.Entry   // oldest first
 	Current *lockcore.Result // the lock's state in the store; nil if the store wasn't read
-	ReadAt  time.Time        // the store's time of Current
+	ReadAt  time.Time        // when Current was read, on the store's clock
 
 	// The events include every release since ReleasesSince, and every renewal since RenewalsSince.
 	ReleasesSince, RenewalsSince time.Time
 }
 
-// Periods returns the leases, the oldest first. Fencing tokens order them, because gateways' clocks differ.
+// Periods returns the leases, oldest first. They're sorted by fencing token because gateway clocks can disagree.
 func (ev Evidence) Periods() []*Period {
 	byFence := map[int64]*Period{}
 	if l := ev.Current; l != nil && l.Held() && !l.Reserved() {
@@ -91,12 +91,12 @@ func (ev Evidence) Periods() []*Period {
 	return all
 }
 
-// IsReservation reports whether a request found its lock kept for the next waiter, which has no holder yet.
+// IsReservation reports whether the request found the lock reserved for the next waiter, with no holder yet.
 func IsReservation(e *audit.Entry) bool {
 	return lockcore.Result{Holder: e.Holder, AcquiredAt: e.AcquiredAt.Time(), ExpiresAt: e.ExpiresAt.Time()}.Reserved()
 }
 
-// observe adds what an event says about the lease.
+// observe updates the period from an event.
 func (p *Period) observe(e *audit.Entry) {
 	p.Holder = e.Holder
 	p.lastSeen = e.End()
@@ -120,9 +120,9 @@ func (p *Period) observe(e *audit.Entry) {
 	}
 }
 
-// observeChange notes a request that has extended or ended the lease.
+// observeChange records a request that extended or ended the lease.
 func (p *Period) observeChange(e *audit.Entry) {
-	p.owner = cmp.Or(p.owner, e.Owner) // a force release has none
+	p.owner = cmp.Or(p.owner, e.Owner) // a force release has no owner
 	if e.Ends() {
 		p.release = e
 		return
@@ -147,7 +147,7 @@ func (ev Evidence) conclude(p, next *Period) {
 	}
 }
 
-// ending infers how a lease without a recorded release has ended.
+// ending infers how a lease ended when no release was recorded.
 func (ev Evidence) ending(p, next *Period) Ending {
 	var endedBy time.Time // a moment at which the lease is known to be over
 	switch {
@@ -163,8 +163,8 @@ func (ev Evidence) ending(p, next *Period) Ending {
 		endedBy = ev.ReadAt
 	}
 
-	// The store reports a takeover only if the next acquire comes soon after the expiry. Only for such an acquire does
-	// a missing report mean anything.
+	// The store reports a takeover only if the next acquire comes soon after the expiry, so the absence of a takeover
+	// is meaningful only in that case.
 	takeoverEnd := p.expiresAt.Add(lockcore.Grace + lockcore.TakeoverWindow)
 	followedSoon := next != nil && next.Acquire != nil && endedBy.Before(takeoverEnd)
 
@@ -181,7 +181,7 @@ func (ev Evidence) ending(p, next *Period) Ending {
 	return Expired
 }
 
-// mayBeReleased reports whether the lease may have had a release that no event confirms.
+// mayBeReleased reports whether the lease could have been released without an event to confirm it.
 func (ev Evidence) mayBeReleased(p *Period) bool {
 	if p.lastSeen.Before(ev.ReleasesSince) {
 		return true
