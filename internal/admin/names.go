@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/adminapi"
 )
 
-// serveNames serves GET /policy/names: the name of each project that has one, by its id.
+// serveNames serves GET /policy/names, which maps project ids to names. Unnamed projects are omitted.
 func (c Config) serveNames(w http.ResponseWriter, r *http.Request) {
 	if _, err := adminapi.ParseQuery(r.URL.RawQuery); err != nil {
 		adminapi.RefuseQuery(w, err)

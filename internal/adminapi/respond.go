@@ -18,10 +18,10 @@ func SetHeaders(w http.ResponseWriter) {
 func Respond(w http.ResponseWriter, status int, body any) {
 	SetHeaders(w)
 	w.WriteHeader(status)
-	_, _ = w.Write(jsonline.Encode(body)) // the client may have left
+	_, _ = w.Write(jsonline.Encode(body)) // the client may have disconnected
 }
 
-// Refuse writes an error response. text is a sentence for people. code is for programs, and is left out if it's empty.
+// Refuse writes an error response. text is a human-readable sentence. code is machine-readable and is omitted if empty.
 func Refuse(w http.ResponseWriter, status int, code, text string) {
 	body := map[string]string{"error": text}
 	if code != "" {
@@ -30,7 +30,7 @@ func Refuse(w http.ResponseWriter, status int, code, text string) {
 	Respond(w, status, body)
 }
 
-// RefuseQuery responds with 400, and says what is wrong with the query.
+// RefuseQuery writes a 400 response explaining what is wrong with the query.
 func RefuseQuery(w http.ResponseWriter, problem error) {
 	Refuse(w, http.StatusBadRequest, "invalid_request", "Invalid query: "+problem.Error()+".")
 }

@@ -1,8 +1,8 @@
-// Package health describes what is wrong with a gateway at the moment. Each gateway has one list of such problems,
-// which /readyz, /gateways, the console and gateway status all show. A problem leaves the list when its cause ends.
+// Package health describes a gateway's current problems. Each gateway has a single problem list, shown by /readyz,
+// /gateways, the console and "gateway status". A problem is removed from the list once its cause is resolved.
 //
-// A [Problem] has a [Kind] and a subject. Those two decide which problems are the same, and which follow from others.
-// Texts are only for people. kinds.go lists the kinds.
+// A [Problem] has a [Kind] and a subject, which together determine whether two problems are the same and whether one
+// can cause another. Message text is for display only. See kinds.go for the list of kinds.
 package health
 
 import (
@@ -10,22 +10,23 @@ import (
 	"strings"
 )
 
-// separator stands between the title and the details, so a title must not contain it.
+// separator joins the title and the details, so a title must not contain it.
 const separator = ": "
 
-// Problem is one thing that is wrong. The methods of a [Kind] make one. It's an element of problems in /gateways.
+// Problem describes one thing that is wrong. Use the methods of [Kind] to create one. /gateways lists these in its
+// "problems" field.
 type Problem struct {
 	Code    string `json:"code"`              // the problem's code
 	Subject string `json:"subject,omitempty"` // what the problem is about, like the path of a route
 	Title   string `json:"title"`             // what is wrong
 	Details string `json:"details,omitempty"` // the cause
-	Link    string `json:"link,omitempty"`    // path of the console's page with the details, if it isn't the usual one for the code
+	Link    string `json:"link,omitempty"`    // path of the console page with details, if it differs from the default for this code
 
-	Advice      string `json:"advice,omitempty"`       // what to do, if it isn't the usual advice for the code
+	Advice      string `json:"advice,omitempty"`       // what to do, if it differs from the default advice for this code
 	FollowsFrom string `json:"follows_from,omitempty"` // code of a problem that may have caused this one, besides the usual causes
 }
 
-// Kind returns the problem's kind. That's [Other] if a later release has reported a code that this one doesn't know.
+// Kind returns the problem's kind, or [Other] for an unknown code reported by a later release.
 func (p Problem) Kind() *Kind {
 	for _, kind := range kinds {
 		if kind.Code == p.Code {
@@ -35,12 +36,12 @@ func (p Problem) Kind() *Kind {
 	return Other
 }
 
-// IsSame reports whether two problems have one kind and subject, whatever their texts say.
+// IsSame reports whether two problems have the same kind and subject, regardless of their text.
 func (p Problem) IsSame(other Problem) bool {
 	return p.Code == other.Code && p.Subject == other.Subject
 }
 
-// MayFollowFrom reports whether another problem of the same gateway can be the cause of this one.
+// MayFollowFrom reports whether p could have been caused by the given problem on the same gateway.
 func (p Problem) MayFollowFrom(cause Problem) bool {
 	for _, kind := range p.Kind().FollowsFrom {
 		if kind.Code == cause.Code {
@@ -50,10 +51,10 @@ func (p Problem) MayFollowFrom(cause Problem) bool {
 	return p.FollowsFrom != "" && p.FollowsFrom == cause.Code
 }
 
-// WhatToDo returns the problem's own advice, or its kind's.
+// WhatToDo returns the problem's advice, falling back to the default for its kind.
 func (p Problem) WhatToDo() string { return cmp.Or(p.Advice, p.Kind().Advice) }
 
-// String returns the title, the details and the advice as one text.
+// String returns the title, details and advice as a single string.
 func (p Problem) String() string { return Sentences(p.summary(), p.WhatToDo()) }
 
 func (p Problem) summary() string {
@@ -68,7 +69,7 @@ type Error struct{ Problem Problem }
 
 func (e Error) Error() string { return e.Problem.summary() }
 
-// Sentences joins the texts that aren't empty, and puts a period between those that lack one.
+// Sentences joins the non-empty strings, adding a period between them where needed.
 func Sentences(texts ...string) (joined string) {
 	for _, text := range texts {
 		switch {

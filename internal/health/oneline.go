@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// OneLine joins the lines of a text, as an error has them that lists several causes. It leaves out repeated lines.
+// OneLine collapses multiline text, such as an error with several causes, into a single line. It drops duplicate lines.
 func OneLine(text string) string {
 	var joined strings.Builder
 	var seen []string

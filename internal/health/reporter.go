@@ -1,7 +1,8 @@
 package health
 
-// Reporter is a store that finds problems which its errors don't show, because they take several requests to see.
+// Reporter is implemented by stores that detect problems that emerge only over several requests and so don't show up in
+// any single error.
 type Reporter interface {
-	// Problems returns what is wrong at the moment. It does no I/O.
+	// Problems returns the current problems. It does no I/O.
 	Problems() []Problem
 }

@@ -13,8 +13,8 @@ import (
 
 const limitsAreLifted = "Rate limits aren't enforced, unless a project has when_store_unavailable: refuse."
 
-// noteLiftedLimits finds the outages of the store during which requests pass uncounted. It assumes that all gateways
-// have this one's policy.
+// noteLiftedLimits flags the store outages during which requests bypass their rate limits. It assumes that all gateways
+// use the same policy as this one.
 func (s *Status) noteLiftedLimits(found []finding, gateways []fleet.Gateway) {
 	for i, f := range found {
 		if f.Kind() == health.StoreUnavailable && slices.ContainsFunc(gateways, f.countsInStore) {
@@ -23,17 +23,17 @@ func (s *Status) noteLiftedLimits(found []finding, gateways []fleet.Gateway) {
 	}
 }
 
-// countsInStore reports whether a gateway has this finding, and counts its rate limits in the store.
+// countsInStore reports whether g is affected by the finding and keeps its rate limit counters in the lock store.
 func (f finding) countsInStore(g fleet.Gateway) bool {
 	return g.RateLimitStore == "" && slices.Contains(f.gateways, g.Name)
 }
 
-// failsOpen reports whether some project has a limit that the store counts, and is served without it during an outage.
-// Permits and token buckets don't count, because each gateway goes on applying them by itself.
+// failsOpen reports whether any project has a store-backed limit that goes unenforced during an outage. Concurrency
+// limits and token buckets are excluded because each gateway keeps enforcing them locally.
 func failsOpen(p *policy.Policy) bool {
 	projects := p.IDs()
 	if !p.DeniesUnlisted() {
-		projects = append(projects, uuid.Nil) // has the default limits
+		projects = append(projects, uuid.Nil) // stands for unlisted projects, which get the default limits
 	}
 
 	limitsRoutes := map[string]bool{}

@@ -9,19 +9,19 @@ import (
 	"github.com/project-locks/gateway/internal/adminapi"
 )
 
-// The sentence is kept keepFactor times as long as its read took, so that an open overview costs about 2 % of a core.
+// The summary is cached for cacheFactor times as long as it took to compute, so an open overview page costs about 2% of a core.
 const (
 	cacheFactor = 50
 	minCacheTTL = 10 * time.Second
 	maxCacheTTL = time.Minute
 )
 
-// Failures has the sentence about recent failures that the overview and gateway status show. It's no notice, because a busy
-// API always has some. It's safe for concurrent use.
+// Failures caches the one-sentence summary of recent failures shown by the overview page and "gateway status". The
+// summary isn't a notice because a busy API always has some failures. Failures is safe for concurrent use.
 type Failures struct {
 	read func(context.Context) (string, error)
 
-	mu       sync.Mutex // held during a read, so that callers share it
+	mu       sync.Mutex // held during a read so that concurrent callers share the result
 	sentence string
 	expires  time.Time
 }
@@ -29,7 +29,8 @@ type Failures struct {
 // NewFailures returns a Failures that gets its sentence from read.
 func NewFailures(read func(context.Context) (string, error)) *Failures { return &Failures{read: read} }
 
-// Sentence returns "" if few requests have failed, or if the history can't be read. A notice reports the latter.
+// Sentence returns the summary. It returns "" if few requests failed or the history can't be read; the latter is
+// reported by a notice.
 func (f *Failures) Sentence(ctx context.Context) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -37,12 +38,12 @@ func (f *Failures) Sentence(ctx context.Context) string {
 		return f.sentence
 	}
 
-	// Other callers may be waiting, so the read goes on if this one leaves.
+	// Other callers may be waiting, so finish the read even if this one cancels.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readTimeout)
 	defer cancel()
 
 	began := time.Now()
-	f.sentence, _ = f.read(ctx) // after an error, "" is kept too, because a history in trouble needs no further reads
+	f.sentence, _ = f.read(ctx) // cache "" on error too, to avoid adding load to a failing history
 	f.expires = time.Now().Add(min(max(cacheFactor*time.Since(began), minCacheTTL), maxCacheTTL))
 	return f.sentence
 }

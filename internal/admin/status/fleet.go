@@ -12,11 +12,12 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-// silenceCriticalFor is how long after its last report a silent gateway is critical. A check that runs every five minutes
-// sees that once. Later it's a warning, because the gateway is most likely gone for good.
+// silenceCriticalFor is how long a silent gateway counts as critical after its last report. This is long enough for a
+// check that runs every five minutes to see it once. It then becomes a warning, since the gateway is probably gone for
+// good.
 const silenceCriticalFor = 6 * time.Minute
 
-// Fleet is the list of gateways at one moment.
+// Fleet is a snapshot of the gateway list.
 type Fleet struct {
 	Gateways []fleet.Gateway
 	Problem  error // why other gateways may be missing
@@ -42,7 +43,8 @@ func (s *Status) Fleet(ctx context.Context) (f Fleet) {
 	return f
 }
 
-// Failing returns a notice for each route, instance and issuer that fails at any gateway. It hides none.
+// Failing returns a notice for each route, instance and issuer that is failing on any gateway, without hiding any
+// behind their causes.
 func (f Fleet) Failing() []health.Notice {
 	ofEdge := []*health.Kind{health.RouteFailing, health.InstanceFailing, health.KeysUnread}
 	failing := slices.DeleteFunc(f.reported(), func(found finding) bool { return !slices.Contains(ofEdge, found.Kind()) })
@@ -60,7 +62,7 @@ func (f Fleet) reported() (found []finding) {
 		for _, instance := range g.Instances {
 			problems = append(problems, problemOf(instance))
 		}
-		for _, issuer := range g.Issuers { // gateways of 0.5.0 don't report these as problems
+		for _, issuer := range g.Issuers { // 0.5.0 gateways don't report these as problems
 			problems = append(problems, issuer.Problem())
 		}
 		for _, warning := range g.SettingWarnings() {
@@ -79,7 +81,7 @@ func problemOf(instance fleet.Instance) health.Problem {
 
 // silences returns a finding for each gateway that has stopped reporting.
 func (f Fleet) silences() (found []finding) {
-	// One name can have several rows, as after crashes in a container. The latest comes first, so it decides.
+	// A name can have several rows, for example after container crashes. Sort the newest first so that it takes precedence.
 	silent := slices.DeleteFunc(slices.Clone(f.Gateways), func(g fleet.Gateway) bool { return !g.Silent })
 	slices.SortStableFunc(silent, func(a, b fleet.Gateway) int { return b.Reported.Compare(a.Reported) })
 	for _, g := range silent {

@@ -9,10 +9,10 @@ import (
 	"github.com/project-locks/gateway/internal/health"
 )
 
-// maxNamedParts is how many of the problems that a notice replaces it names.
+// maxNamedParts is the maximum number of hidden problems that a notice lists by name.
 const maxNamedParts = 5
 
-// notice words a finding in three parts: the cause, what still works, and what to do.
+// notice turns the finding into a notice with three parts: the cause, what still works, and what to do.
 func (f finding) notice(reporting int) health.Notice {
 	kind := f.Kind()
 	n := health.Notice{
@@ -50,7 +50,7 @@ func (f finding) title() string {
 	return f.Title
 }
 
-// where names the gateways that have the problem, unless all have it.
+// where lists the affected gateways. It returns "" if all gateways are affected.
 func (f finding) where(reporting int) string {
 	if len(f.gateways) == 0 || len(f.gateways) >= reporting {
 		return ""

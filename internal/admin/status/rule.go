@@ -8,16 +8,16 @@ import (
 	"github.com/project-locks/gateway/internal/health"
 )
 
-// maxPerKind is the number of notices that one kind gets. A further one counts the rest.
+// maxPerKind is the number of notices shown per kind. One extra notice summarizes the rest.
 const maxPerKind = 5
 
-// finding is a problem, with what the rule knows about it.
+// finding is a problem plus the context needed to rank, hide and merge it.
 type finding struct {
 	health.Problem
-	downgraded  bool // true if it's only a warning for now, although its kind is critical
-	liftsLimits bool // true if requests pass without their rate limits, because of it or of a problem that it hides
+	downgraded  bool // true if it's only a warning for now, even though its kind is critical
+	liftsLimits bool // true if this problem, or one that it hides, lets requests bypass rate limits
 
-	gateways []string         // names of the gateways that have it; none if it's not about a gateway, like a failed job
+	gateways []string         // affected gateways; empty for problems not tied to a gateway, like a failed job
 	replaced []health.Problem // problems that it hides
 }
 
@@ -38,8 +38,8 @@ func (f finding) severity() health.Severity {
 
 var severities = []health.Severity{health.Critical, health.Warning, health.Info}
 
-// withoutConsequences hides each problem behind the first one that it may follow from at the same gateway. A hidden
-// problem hides nothing itself.
+// withoutConsequences hides each problem behind the first problem on the same gateway that could have caused it. A
+// hidden problem can't hide others.
 func withoutConsequences(all []finding) (shown []finding) {
 	slices.SortStableFunc(all, func(a, b finding) int { return health.Compare(a.Problem, b.Problem) })
 
@@ -57,7 +57,7 @@ func withoutConsequences(all []finding) (shown []finding) {
 	return shown
 }
 
-// mergeFindings returns one finding for each code and subject, with the texts of the first gateway that has it.
+// mergeFindings returns one finding per code and subject, using the text from the first affected gateway.
 func mergeFindings(all []finding) (distinct []finding) {
 	type identity struct{ code, subject string }
 	positions := map[identity]int{}
@@ -82,7 +82,7 @@ func mergeFindings(all []finding) (distinct []finding) {
 	return distinct
 }
 
-// notices merges the findings, and returns their notices, the most urgent first. reporting is the number of gateways.
+// notices merges the findings and returns their notices, most urgent first. reporting is the number of reporting gateways.
 func notices(all []finding, reporting int) (list []health.Notice) {
 	all = mergeFindings(all)
 	slices.SortStableFunc(all, func(a, b finding) int {
@@ -96,7 +96,8 @@ func notices(all []finding, reporting int) (list []health.Notice) {
 	return list
 }
 
-// capPerKind keeps the first notices of each kind. The next one counts the rest, and is as urgent as any of them.
+// capPerKind keeps the first few notices of each kind and collapses the rest into a single notice with their count and
+// highest severity.
 func capPerKind(all []health.Notice) []health.Notice {
 	total := map[string]int{}
 	for _, n := range all {
@@ -126,7 +127,7 @@ func countOfRest(first health.Notice, count int) health.Notice {
 	}
 }
 
-// appendNew appends the texts that a list doesn't have yet.
+// appendNew appends the strings that aren't already in list.
 func appendNew(list []string, texts ...string) []string {
 	for _, text := range texts {
 		if !slices.Contains(list, text) {

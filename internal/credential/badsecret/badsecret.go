@@ -1,5 +1,5 @@
-// Package badsecret recognizes signing secrets that aren't what the operator meant, and has the warnings about them.
-// Such a secret still applies, because keys may have been signed with it.
+// Package badsecret detects signing secrets that look like configuration mistakes and defines the warnings for them.
+// These secrets remain in effect because keys may have been signed with them.
 package badsecret
 
 import (
@@ -11,7 +11,7 @@ import (
 // PublicKeyAdvice says where a public key belongs.
 const PublicKeyAdvice = `put a JWK into GATEWAY_JWKS_FILE, as {"keys":[…]}, and PEM into an issuer's jwks_file`
 
-// The warnings. Each follows the place of the secret and a colon.
+// Warning messages. Each is shown after the secret's location and a colon.
 const (
 	PublicKey = "this is a public key, but its text is used as the secret, so anyone who has it can sign keys; remove it, and " +
 		PublicKeyAdvice
@@ -21,7 +21,7 @@ const (
 		"so split or replace the line"
 )
 
-// Problems turns the critical warnings about the settings into problems, and returns the other warnings too.
+// Problems converts critical configuration warnings to problems and returns the remaining warnings separately.
 func Problems(warnings []string) (problems []health.Problem, others []string) {
 	for _, warning := range warnings {
 		if place, found := strings.CutSuffix(warning, ": "+PublicKey); found {

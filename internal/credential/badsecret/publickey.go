@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// colon follows the name of a JSON field. A shell or an env file may have escaped or removed the quotes.
+// colon matches the separator after a JSON field name. A shell or an env file may have escaped or stripped the quotes.
 const colon = `[\\"']*\s*:[\s\\"']*`
 
 var (
@@ -16,19 +16,20 @@ var (
 	publicJWK   = regexp.MustCompile(`[{,][\s\\"']*kty` + colon + `(RSA|EC|OKP)\b`)
 	privatePart = regexp.MustCompile(`PRIVATE KEY-----|[{,][\s\\"']*[dk]` + colon + `[\w+/-]`)
 
-	// keyInfo matches the start of a SubjectPublicKeyInfo (RFC 5280) in hex: two nested sequences, and the object
-	// identifier of RSA, ECDSA or EdDSA. The start is enough, because each line of a PEM body is a secret of its own.
+	// keyInfo matches the start of a hex-encoded SubjectPublicKeyInfo (RFC 5280): two nested sequences followed by the
+	// OID for RSA, ECDSA or EdDSA. It matches only the start because each line of a PEM body is treated as a separate
+	// secret.
 	keyInfo = regexp.MustCompile(`^30(..|81..|82....)30..06(092a864886f70d0101|072a8648ce3d0201|032b657[01])`)
 )
 
-// IsPublicKey reports whether a text has a public key or a certificate, and no private part. It knows JWK, PEM, the body
-// of PEM, and the first two in base64.
+// IsPublicKey reports whether text contains a public key or certificate and no private key material. It recognizes JWK
+// and PEM, either of which may be base64-encoded, as well as a bare PEM body.
 func IsPublicKey(text string) bool {
-	decoded, _ := base64.RawStdEncoding.DecodeString(strings.TrimRight(text, "=")) // after an error, it has the valid start
+	decoded, _ := base64.RawStdEncoding.DecodeString(strings.TrimRight(text, "=")) // on error, decoded holds the valid prefix
 	return isPublicText(text) || isPublicText(string(decoded)) || isPublicDER(decoded)
 }
 
-// BeginsPublicKey reports whether a line is the BEGIN line of a public key or a certificate in PEM.
+// BeginsPublicKey reports whether line is the BEGIN line of a PEM public key or certificate.
 func BeginsPublicKey(line string) bool { return line != "" && publicPEM.FindString(line) == line }
 
 func isPublicText(text string) bool {

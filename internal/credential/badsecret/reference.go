@@ -4,7 +4,7 @@ import "regexp"
 
 const (
 	pathStart = `(@?(~|\.\.?)?/|[A-Za-z]:[\\/]+|[a-z]{3,}/)`
-	word      = `([a-z\d]+|[A-Z\d]+|([A-Z]?[a-z]{3,})+\d*)` // random text changes its case more often
+	word      = `([a-z\d]+|[A-Z\d]+|([A-Z]?[a-z]{3,})+\d*)` // random text switches case more often than this allows
 )
 
 var (
@@ -16,10 +16,10 @@ var (
 	vault = regexp.MustCompile(`^((/var)?/run/secrets/|arn:aws|vault:|(file|ssm):/[\w./-]+$|(secret|keyvault)ref:|@Microsoft\.KeyVault\(|<path:)`)
 )
 
-// IsReference reports whether a text says where a secret is, as a path, a URL, or a reference that a vault's tool
-// should have resolved.
+// IsReference reports whether text looks like a secret's location rather than the secret itself: a path, a URL or an
+// unresolved vault reference.
 func IsReference(text string) bool {
-	// One in 64 secrets in base64 begins with a slash, so that needs more evidence.
+	// One in 64 base64 secrets starts with a slash, so a leading slash alone doesn't indicate a path.
 	mayBeRandom := onlyBase64.MatchString(text) && !usualFolder.MatchString(text)
 	isPath := path.MatchString(text) && !mayBeRandom
 	return isPath || url.MatchString(text) || vault.MatchString(text)

@@ -9,24 +9,24 @@ import (
 	"strings"
 )
 
-// The length of an adopted key, in bytes.
+// Length limits for adopted keys, in bytes.
 const (
 	MinAdopted = 16      // a shorter key could be guessed, and the gateway doesn't limit attempts
-	MaxAdopted = 8 << 10 // the limit of every credential
+	MaxAdopted = 8 << 10 // same limit as for any other credential
 )
 
-// AdoptedMark stands in place of the last four characters of an adopted key, and is all that sets it apart in the
-// registry. 0.7.0 keeps it when it rewrites a key, but would drop a new member.
+// AdoptedMark is stored in place of an adopted key's last four characters and is the only thing that marks the key as
+// adopted in the registry. 0.7.0 preserves it when rewriting a key, whereas it would drop a new field.
 const AdoptedMark = "****"
 
-// Form is what a credential looks like, which decides who checks it. The registry learns only the hash of an adopted key.
-// If the hash decided, a manager could take a signed credential over, or revive a revoked one.
+// Form is a credential's format, which determines how it's verified. A hash match can't determine that, because keys
+// are adopted by hash alone: a registry manager could then take over a signed credential or revive a revoked one.
 type Form int
 
-// The forms.
+// Credential forms.
 const (
-	Adoptable Form = iota // may be an adopted key, or else a platform token
-	Issued                // begins like an issued key
+	Adoptable Form = iota // either an adopted key or a platform token
+	Issued                // has the prefix of an issued key
 	Token                 // a JSON Web Token, with or without a prefix
 	TooShort
 	TooLong
@@ -47,8 +47,8 @@ func FormOf(credential []byte) Form {
 	return Adoptable
 }
 
-// isToken reports whether a credential has three parts, of which the first is JSON in base64. That is true of all that
-// package auth can verify, but not of keys that only have two dots.
+// isToken reports whether credential has three dot-separated parts, the first of which is base64-encoded JSON. This
+// covers every token that package auth can verify but excludes keys that just happen to contain two dots.
 func isToken(credential []byte) bool {
 	if bytes.Count(credential, []byte(".")) != 2 {
 		return false
@@ -56,7 +56,7 @@ func isToken(credential []byte) bool {
 	if bytes.HasPrefix(credential, []byte(ServicePrefix)) || bytes.HasPrefix(credential, []byte(AnonPrefix)) {
 		credential = credential[len(ServicePrefix):]
 	}
-	if bytes.HasPrefix(credential, []byte("eyJ")) { // nearly every token begins so, and is spared the decoding
+	if bytes.HasPrefix(credential, []byte("eyJ")) { // fast path: nearly every token starts this way
 		return true
 	}
 
@@ -67,8 +67,8 @@ func isToken(credential []byte) bool {
 
 var toBase64URL = strings.NewReplacer("+", "-", "/", "_")
 
-// ParseHash reads a hash in hex, also after PostgreSQL's \x, or in any kind of base64. The error doesn't quote the text,
-// which may be a key, and is worded to follow its name.
+// ParseHash parses a hash in hex, with or without PostgreSQL's \x prefix, or in any base64 variant. Errors are worded
+// to follow a field name. They never include text, which could be a key.
 func ParseHash(text string) (Hash, error) {
 	decoded, err := hex.DecodeString(strings.TrimPrefix(text, `\x`))
 	if err != nil || len(decoded) != len(Hash{}) {

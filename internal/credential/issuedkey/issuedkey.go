@@ -1,13 +1,13 @@
-// Package issuedkey has the format of the keys that the registry issues:
+// Package issuedkey defines the format of the keys that the registry issues:
 //
 //	sk-lockgw_RRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRRCCCCCC
 //
-// The prefix is sk- or ak-, as for signed keys. The marker lets secret scanners find a key. R stands for 32 random
-// letters and digits, which are 190 bits. C is the CRC-32 of everything before it, in base 62, so that a mistyped key is
-// refused without asking the database.
+// The prefix is sk- or ak-, as for signed keys. The lockgw_ marker lets secret scanners find a key. R stands for 32
+// random letters and digits (190 bits). C is the base 62 CRC-32 of everything before it, so that a mistyped key can be
+// refused without a database query.
 //
-// The registry also adopts keys in other formats, by their hash. [FormOf] says which credentials can be such a key,
-// and [Readings] finds one inside the wrappings that clients put around it.
+// The registry can also adopt keys in other formats by their hash. [FormOf] determines whether a credential could be an
+// adopted key, and [Readings] extracts such a key from the wrappers that clients put around it.
 package issuedkey
 
 import (
@@ -22,10 +22,10 @@ import (
 // Marker follows the prefix of every issued key.
 const Marker = MarkerWord + "_"
 
-// MarkerWord is the part of Marker that no encoder of URLs changes.
+// MarkerWord is the part of Marker that URL encoders never escape.
 const MarkerWord = "lockgw"
 
-// The prefixes, which show a key's role.
+// Key prefixes, which indicate the key's role.
 const (
 	ServicePrefix = "sk-"
 	AnonPrefix    = "ak-"
@@ -40,17 +40,17 @@ const (
 	length         = startLength + randomLength + checksumLength
 )
 
-// Pattern finds an issued key in a text, or the start of one.
+// Pattern matches a complete or truncated issued key.
 var Pattern = regexp.MustCompile(`(?:[sa]k-)?` + Marker + `[0-9A-Za-z]{8,}`)
 
-// New returns a new key with one of the prefixes.
+// New generates a key with the given prefix.
 func New(prefix string) string {
 	key := []byte(prefix + Marker)
 	for len(key) < startLength+randomLength {
 		var random [1]byte
 		_, _ = rand.Read(random[:]) // never fails
 
-		// Drawing again keeps all digits equally likely.
+		// Rejection sampling keeps all digits equally likely.
 		if digit := int(random[0] % 64); digit < len(digits) {
 			key = append(key, digits[digit])
 		}
@@ -60,7 +60,7 @@ func New(prefix string) string {
 	return string(append(key, sum[:]...))
 }
 
-// Is reports whether a credential begins like an issued key. No signed key does.
+// Is reports whether credential starts with an issued key's prefix and marker. Signed keys never do.
 func Is(credential []byte) bool {
 	if len(credential) < startLength {
 		return false
@@ -97,12 +97,13 @@ type Hash [sha256.Size]byte
 // HashOf returns the hash of a key.
 func HashOf(key []byte) Hash { return sha256.Sum256(key) }
 
-// ID returns the id of the key. It comes from the hash, so that the id of a leaked key can be found without the registry.
+// ID returns the key's id. It's derived from the hash so that a leaked key can be identified without the registry.
 func (h Hash) ID() string { return "key_" + hex.EncodeToString(h[:8]) }
 
 var idPattern = regexp.MustCompile(`^key_[0-9a-f]{16}$`)
 
-// Mention names any key in a sentence, by its id. Generated ids begin with "key_", so they need no further word.
+// Mention formats a key id for use in a sentence. It prepends "the key" unless the id already starts with "key_", as
+// generated ids do.
 func Mention(id string) string {
 	if strings.HasPrefix(id, "key_") {
 		return id

@@ -7,10 +7,10 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// Readings yields the hash of a credential, and then the hashes of the adoptable keys that it may wrap, from the outside in.
+// Readings yields the hash of credential, followed by the hashes of any adoptable keys wrapped inside it, outermost first.
 //
-// The first hash that belongs to an adopted key decides, even if that key has ended. Otherwise a revoked key could work as
-// another one.
+// Callers must use the first hash that matches an adopted key, even if that key is no longer valid. Otherwise a revoked
+// key could authenticate as a different key.
 func Readings(credential []byte) iter.Seq[Hash] {
 	return func(yield func(Hash) bool) {
 		if !yield(HashOf(credential)) {
@@ -24,7 +24,8 @@ func Readings(credential []byte) iter.Seq[Hash] {
 	}
 }
 
-// innerKeys removes each kind of wrapping at most once, so that no credential costs more than four hashes.
+// innerKeys returns the keys wrapped inside credential. It strips each kind of wrapper at most once, so no credential
+// costs more than four hashes.
 func innerKeys(credential []byte) (keys [][]byte) {
 	if FormOf(credential) != Adoptable {
 		return nil
@@ -42,7 +43,7 @@ func innerKeys(credential []byte) (keys [][]byte) {
 	return keys
 }
 
-// withPluses undoes what decoding a query has done to a key whose + wasn't encoded. It returns nil if there is no space.
+// withPluses restores the unescaped plus signs that query decoding turned into spaces. It returns nil if there are no spaces.
 func withPluses(credential []byte) []byte {
 	if !bytes.Contains(credential, []byte(" ")) {
 		return nil
@@ -62,7 +63,7 @@ func afterRowID(credential []byte) []byte {
 const (
 	blanks = " \t"
 
-	// parameterEnds has the comma of RFC 9110, and the semicolon that Rails accepts too.
+	// parameterEnds lists the parameter separators: the comma from RFC 9110, and the semicolon, which Rails also accepts.
 	parameterEnds = ",;"
 )
 
@@ -95,8 +96,8 @@ func tokenParameter(list []byte) (key []byte) {
 	}
 }
 
-// cutValue splits a text after a parameter's value. Clients leave out the quotes even around base64, so a value without
-// them may have any character.
+// cutValue splits text after a parameter value. Clients omit quotes even around base64, so an unquoted value may
+// contain anything but a separator.
 func cutValue(text []byte) (value, rest []byte, ok bool) {
 	if !bytes.HasPrefix(text, []byte(`"`)) {
 		end := bytes.IndexAny(text, parameterEnds)
@@ -119,7 +120,7 @@ func cutValue(text []byte) (value, rest []byte, ok bool) {
 	return nil, nil, false
 }
 
-// Matches reports whether a text is the key with this hash, or wraps it.
+// Matches reports whether text is the key with this hash, possibly inside a wrapper.
 func (h Hash) Matches(text string) bool {
 	for hash := range Readings([]byte(text)) {
 		if hash == h {

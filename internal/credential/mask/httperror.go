@@ -17,9 +17,9 @@ var (
 	safeErrors = []error{io.EOF, io.ErrUnexpectedEOF, context.Canceled, http.ErrSchemeMismatch}
 )
 
-// HTTPError makes an error of net/http safe to log. It keeps errors that can't quote the URL or the response: network and
-// TLS errors, those in safeErrors, and those in known. Any other error becomes "invalid HTTP response". A *url.Error is
-// first replaced by its cause.
+// HTTPError makes a net/http error safe to log. It first unwraps a *url.Error. It then passes through errors that can't
+// contain the URL or the response: network errors, TLS errors, and those listed in safeErrors or known. Any other error
+// becomes "invalid HTTP response".
 func HTTPError(err error, known ...error) error {
 	if quotesURL, ok := errors.AsType[*url.Error](err); ok {
 		err = quotesURL.Err

@@ -16,7 +16,7 @@ const (
 
 var wholeKey = regexp.MustCompile(wholeSigned + `|` + wholeIssued)
 
-// partialKeys match the start of a key at the end of a text. Each one captures the part that [Name] would replace.
+// partialKeys match a truncated key at the end of a string. Each one captures the part that [Name] would replace.
 var partialKeys = []*regexp.Regexp{
 	regexp.MustCompile(`(eyJ` + part + `{16,}(?:` + dot + part + `*){0,2})$`),
 	regexp.MustCompile(wordStart + `(eyJ` + part + `*)$`),
@@ -25,8 +25,9 @@ var partialKeys = []*regexp.Regexp{
 	regexp.MustCompile(wordStart + `([sa]k(?:-|-l|-lo|-loc|-lock|-lockg|-lockgw)?)$`),
 }
 
-// WidenPrefix reports whether the prefix of a name appears to end inside a key, where it can't match the masked name. If
-// so, it returns a prefix that matches any masked key at that position, such as sync:{key_ for sync:sk-.
+// WidenPrefix reports whether a name prefix appears to end partway through a key, which would prevent it from matching
+// the masked name. If so, it returns a prefix that matches any masked key at that position. For example, "sync:sk-"
+// becomes "sync:{key_".
 func WidenPrefix(prefix string) (wider string, ok bool) {
 	prefix = wholeKey.ReplaceAllStringFunc(prefix, Name)
 	for _, partial := range partialKeys {

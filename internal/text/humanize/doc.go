@@ -1,3 +1,3 @@
-// Package humanize formats counts, sizes, times and durations for people, and shortens long texts. It also parses the
-// sizes in a policy.
+// Package humanize formats counts, sizes, times and durations for display and truncates long strings. It also parses
+// the sizes in a policy.
 package humanize

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Clock formats a time for people: without the date if it's today.
+// Clock formats t in local time, omitting the date if it's today.
 func Clock(t time.Time) string {
 	t = t.Local()
 	if t.Format(time.DateOnly) == time.Now().Format(time.DateOnly) {
@@ -15,7 +15,7 @@ func Clock(t time.Time) string {
 	return t.Format(time.DateTime)
 }
 
-// ShortDuration formats a duration for people, such as 12s, 47m, 4h12m or 3d4h.
+// ShortDuration formats a duration compactly, such as 12s, 47m, 4h12m or 3d4h.
 func ShortDuration(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch d = max(0, d); {

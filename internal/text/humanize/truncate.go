@@ -2,8 +2,8 @@ package humanize
 
 import "unicode/utf8"
 
-// Truncate returns a text in at most limit bytes. It cuts a longer one between two characters, and marks the cut. That
-// makes a copy, so the long text can be freed.
+// Truncate shortens text to at most limit bytes, cutting at a character boundary and adding an ellipsis. A truncated
+// result is a copy, so the original can be garbage collected.
 func Truncate(text string, limit int) string {
 	if len(text) <= limit {
 		return text

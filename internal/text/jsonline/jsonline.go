@@ -10,13 +10,13 @@ import (
 	"unicode/utf8"
 )
 
-// Encode returns the JSON of v and a line feed. Unlike json.Marshal, it doesn't escape <, > and &, so people can read
-// and search for names that contain them. It ignores errors, so v must be a value that can always be encoded.
+// Encode returns the JSON encoding of v followed by a newline. Unlike json.Marshal, it doesn't escape <, > and &, so
+// names containing them stay readable and searchable. It ignores errors, so v must always be encodable.
 func Encode(v any) []byte {
 	var line bytes.Buffer
 	encoder := json.NewEncoder(&line)
 	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(v) // a buffer accepts every write
+	_ = encoder.Encode(v) // writes to a buffer can't fail
 	return line.Bytes()
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// formulaStarts are the characters that spreadsheets take for the start of a formula, with their full-width forms.
+// formulaStarts lists the characters that start a spreadsheet formula, including their full-width forms.
 const formulaStarts = "=+-@＝＋－＠"
 
 // Writer writes rows.
@@ -19,7 +19,7 @@ type Writer struct{ csv *csv.Writer }
 // NewWriter returns a Writer. Call Flush after the last row.
 func NewWriter(out io.Writer) Writer { return Writer{csv.NewWriter(out)} }
 
-// Write writes a row. An error is kept for Flush.
+// Write writes a row. Any error is reported by Flush.
 func (w Writer) Write(cells ...string) {
 	safe := make([]string, len(cells))
 	for i, cell := range cells {
@@ -28,14 +28,15 @@ func (w Writer) Write(cells ...string) {
 	_ = w.csv.Write(safe) // Flush returns the error
 }
 
-// Flush writes what is buffered, and returns the first error.
+// Flush writes any buffered data and returns the first error encountered.
 func (w Writer) Flush() error {
 	w.csv.Flush()
 	return w.csv.Error()
 }
 
-// escape replaces unprintable characters with "?", and puts an apostrophe before a character that could start a
-// formula. A formula can start a cell, or follow a semicolon, because in many countries spreadsheets split lines there.
+// escape replaces unprintable characters with "?" and inserts an apostrophe before any character that could start a
+// formula. A formula can begin at the start of a cell or after a semicolon, which is the field separator in many
+// locales.
 func escape(cell string) string {
 	var safe strings.Builder
 	atStart := true

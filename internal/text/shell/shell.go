@@ -11,7 +11,7 @@ var plainWord = regexp.MustCompile(`^[\w./:@-]+$`)
 // escaper moves quotes and backslashes out of the single quotes. In fish, a backslash is special even within them.
 var escaper = strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`)
 
-// Quote returns a text in a form that sh, bash, zsh and fish read as one word, without expanding anything.
+// Quote quotes text so that sh, bash, zsh and fish read it as a single word with no expansion.
 func Quote(text string) string {
 	if plainWord.MatchString(text) {
 		return text
@@ -19,10 +19,10 @@ func Quote(text string) string {
 	return "'" + escaper.Replace(text) + "'"
 }
 
-// powerShellQuote matches what ends a string in single quotes, which includes the typographic ones.
+// powerShellQuote matches the characters that end a single-quoted string, including typographic quotes.
 var powerShellQuote = regexp.MustCompile(`['\x{2018}-\x{201b}]`)
 
-// QuotePowerShell returns a text as a PowerShell string in which nothing is expanded.
+// QuotePowerShell quotes text as a literal PowerShell string with no expansion.
 func QuotePowerShell(text string) string {
 	return "'" + powerShellQuote.ReplaceAllString(text, "$0$0") + "'"
 }

@@ -1,4 +1,4 @@
-// Package spelling says which characters a name may have, and when two spellings are the same name.
+// Package spelling defines which characters a name may contain and when two spellings are the same name.
 package spelling
 
 import (
@@ -9,8 +9,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// IsPrint is like [unicode.IsPrint], but also accepts the spaces of all scripts, and the invisible characters that some
-// scripts need within a word. Terminals act on none of them.
+// IsPrint is like [unicode.IsPrint] but also accepts non-ASCII spaces and the invisible characters that some scripts
+// need within words. Terminals don't treat any of these as control characters.
 func IsPrint(c rune) bool { return unicode.IsGraphic(c) || isJoiner(c) }
 
 // Printable replaces each character that [IsPrint] rejects with a question mark.
@@ -23,15 +23,15 @@ func Printable(text string) string {
 	}, text)
 }
 
-// Unprintable names the first character of a text that [IsPrint] refuses, like "the invisible character U+00AD". It returns
-// "" if there is none.
+// Unprintable describes the first character in text that [IsPrint] rejects, like "the invisible character U+00AD". It
+// returns "" if there is none.
 func Unprintable(text string) string {
 	for _, c := range text {
 		switch {
 		case IsPrint(c):
 		case unicode.In(c, unicode.Cc, unicode.Cf, unicode.Z):
 			return fmt.Sprintf("the invisible character %U", c)
-		default: // a new emoji, or a character for private use
+		default: // a new emoji or a private-use character
 			return fmt.Sprintf("the character %U (unknown in Unicode %s)", c, unicode.Version)
 		}
 	}
@@ -44,7 +44,7 @@ func isJoiner(c rune) bool {
 	return c == nonJoiner || c == joiner || c == vowelSeparator
 }
 
-// IsBlank reports whether a character leaves no mark: it's a space, or invisible.
+// IsBlank reports whether c is a space or an invisible character.
 func IsBlank(c rune) bool { return isSpace(c) || isInvisible(c) }
 
 func isSpace(c rune) bool {
@@ -56,8 +56,8 @@ func isInvisible(c rune) bool {
 	return c > unicode.MaxASCII && unicode.In(c, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
 }
 
-// Fold returns the same text for all spellings of a name. They may differ in letter case, in how an accent is encoded,
-// in the kind and number of spaces between words, and in invisible characters. A blank name gives "".
+// Fold normalizes name so that all of its spellings compare equal. It ignores case, how accents are encoded, the kind
+// and number of spaces between words, and invisible characters. A blank name folds to "".
 func Fold(name string) string {
 	visible := strings.Map(func(c rune) rune {
 		if isInvisible(c) {
@@ -67,18 +67,18 @@ func Fold(name string) string {
 	}, name)
 	spaced := strings.Join(strings.FieldsFunc(visible, isSpace), " ")
 
-	// Some letters have a capital only without their accent, so the case changes while the two are apart.
+	// Some accented letters have no precomposed uppercase form, so decompose them before changing case.
 	return strings.ToLower(norm.NFC.String(strings.ToUpper(norm.NFD.String(spaced))))
 }
 
-// DiffersOnlyInCase reports whether two names are equal apart from letter case. That was the rule of 0.6.0, so a registry
-// can have several names with the same [Fold], but never two that differ only in case.
+// DiffersOnlyInCase reports whether two names are equal ignoring case. This was the uniqueness rule in 0.6.0, so a
+// registry can hold several names with the same [Fold] but never two that differ only in case.
 func DiffersOnlyInCase(a, b string) bool {
 	return strings.ToLower(strings.ToUpper(a)) == strings.ToLower(strings.ToUpper(b)) //nolint:staticcheck // EqualFold tells the Turkish i's apart
 }
 
-// Find returns the items whose name is spelled most like a text: exactly, or else in another letter case, or else in
-// any spelling.
+// Find returns the items whose names best match text. It tries an exact match first, then a case-insensitive match, and
+// finally a match under [Fold].
 func Find[T any](items []T, text string, nameOf func(T) string) (found []T) {
 	folded := Fold(text)
 	for _, matches := range []func(name string) bool{
