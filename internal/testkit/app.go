@@ -16,7 +16,7 @@ type App interface {
 
 // ServeApp serves app on listener until the test ends or calls stop. Both wait for the requests in progress.
 func ServeApp(t testing.TB, app App, listener net.Listener) (stop func()) {
-	listener = closedOnce{listener, sync.OnceValue(listener.Close)}
+	listener = onceCloseListener{listener, sync.OnceValue(listener.Close)}
 	served := make(chan error, 1)
 	go func() { served <- app.Listener(listener) }()
 
@@ -35,10 +35,10 @@ func ServeApp(t testing.TB, app App, listener net.Listener) (stop func()) {
 	return stop
 }
 
-// closedOnce is a listener that both the test and the app may close.
-type closedOnce struct {
+// onceCloseListener is a listener that both the test and the app may close.
+type onceCloseListener struct {
 	net.Listener
 	closeOnce func() error
 }
 
-func (l closedOnce) Close() error { return l.closeOnce() }
+func (l onceCloseListener) Close() error { return l.closeOnce() }

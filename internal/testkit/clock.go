@@ -9,18 +9,18 @@ import (
 // InOneMinute calls play until a call begins and ends in the same clock minute, which no earlier call has touched. It's
 // for tests of rate limits on the real clock. What a call reports to its t after that minute has ended is ignored, except
 // in the last call.
-func InOneMinute(t testing.TB, play func(t testing.TB)) {
+func InOneMinute(t testing.TB, test func(t testing.TB)) {
 	t.Helper()
 	const attempts = 4
 
 	isLate := time.Now().Second() >= 50
 	for i := range attempts {
 		if isLate || i > 0 {
-			time.Sleep(leftOf(time.Minute))
+			time.Sleep(timeLeftIn(time.Minute))
 		}
 
-		a := attempt{TB: t, end: time.Now().Add(leftOf(time.Minute)), isLast: i == attempts-1}
-		a.run(play)
+		a := attempt{TB: t, end: time.Now().Add(timeLeftIn(time.Minute)), isLast: i == attempts-1}
+		a.run(test)
 		if !a.isLate() || t.Failed() {
 			return
 		}
@@ -33,12 +33,12 @@ func AvoidMidnight(length time.Duration) { AvoidEndOf(24*time.Hour, length) }
 
 // AvoidEndOf is AvoidMidnight for the windows of another period.
 func AvoidEndOf(period, length time.Duration) {
-	if left := leftOf(period); left < length {
+	if left := timeLeftIn(period); left < length {
 		time.Sleep(left)
 	}
 }
 
-func leftOf(period time.Duration) time.Duration {
+func timeLeftIn(period time.Duration) time.Duration {
 	return time.Until(time.Now().Truncate(period).Add(period))
 }
 
@@ -55,13 +55,13 @@ type abandoned struct{}
 func (a attempt) isLate() bool { return !time.Now().Before(a.end) }
 func (a attempt) counts() bool { return a.isLast || !a.isLate() }
 
-func (a attempt) run(play func(testing.TB)) {
+func (a attempt) run(test func(testing.TB)) {
 	defer func() {
 		if cause := recover(); cause != nil && cause != (abandoned{}) {
 			panic(cause)
 		}
 	}()
-	play(a)
+	test(a)
 }
 
 func (a attempt) Error(args ...any) {

@@ -60,7 +60,7 @@ func (g *Gateway) checkLogs() {
 }
 
 // unaudited returns the ids of the requests that lack an audit line, but for those of the last second before a kill.
-func (g *Gateway) unaudited(answered []answer) (ids []string) {
+func (g *Gateway) unaudited(answered []lockResponse) (ids []string) {
 	g.t.Helper()
 	if g.isDev {
 		return nil
@@ -75,8 +75,8 @@ func (g *Gateway) unaudited(answered []answer) (ids []string) {
 	}
 
 	for _, a := range answered {
-		isCutShort := !g.killed.IsZero() && g.killed.Sub(a.at) < time.Second
-		if g.Settings["GATEWAY_AUDIT_LOG"] != "" || audited[a.requestID] || isCutShort {
+		isJustBeforeKill := !g.killed.IsZero() && g.killed.Sub(a.at) < time.Second
+		if g.Settings["GATEWAY_AUDIT_LOG"] != "" || audited[a.requestID] || isJustBeforeKill {
 			continue
 		}
 		if summarized--; summarized < 0 {
@@ -102,11 +102,11 @@ type traffic struct {
 	mu       sync.Mutex
 	secrets  map[string]bool    // credentials and signing secrets
 	tokens   map[uuid.UUID]bool // lock tokens
-	answered []answer           // responses to lock requests since the last start
+	answered []lockResponse     // responses to lock requests since the last start
 }
 
-// answer is a response.
-type answer struct {
+// lockResponse is a response.
+type lockResponse struct {
 	requestID string
 	at        time.Time
 }
@@ -144,16 +144,16 @@ func (tr *traffic) addToken(token string) {
 func (tr *traffic) addAnswered(requestID string) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	tr.answered = append(tr.answered, answer{requestID, time.Now()})
+	tr.answered = append(tr.answered, lockResponse{requestID, time.Now()})
 }
 
-func (tr *traffic) answeredSoFar() []answer {
+func (tr *traffic) answeredSoFar() []lockResponse {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	return slices.Clone(tr.answered)
 }
 
-func (tr *traffic) takeAnswered() (all []answer) {
+func (tr *traffic) takeAnswered() (all []lockResponse) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	all = tr.answered
@@ -174,12 +174,12 @@ func (tr *traffic) findSecret(text string) string {
 	// With the race detector, a regular expression would take seconds for a long log.
 	const digits = 32
 	text = strings.ReplaceAll(text, "-", "")
-	inARow := 0
+	consecutive := 0
 	for i := range len(text) {
-		if inARow++; !isHexDigit(text[i]) {
-			inARow = 0
+		if consecutive++; !isHexDigit(text[i]) {
+			consecutive = 0
 		}
-		if inARow < digits {
+		if consecutive < digits {
 			continue
 		}
 		if id := uuid.MustParse(text[i+1-digits : i+1]); tr.tokens[id] {

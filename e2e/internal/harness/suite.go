@@ -41,7 +41,7 @@ type Suite struct {
 func (s Suite) Run(m *testing.M) {
 	flag.Parse()
 	setParallel(cmp.Or(s.Share, 1))
-	passSignalsOn()
+	unignoreSignals()
 
 	if err := s.buildAndRun(m); err != nil {
 		log.Fatalf("building the gateway: %v", err)
@@ -82,9 +82,9 @@ func setParallel(share Share) {
 	_ = flag.Set(name, strconv.Itoa(max(1, own))) // package testing defines it
 }
 
-// passSignalsOn lets the processes that tests start get signals that this one ignores, as it does in the background
+// unignoreSignals lets the processes that tests start get signals that this one ignores, as it does in the background
 // of a script or under nohup. A signal that has a handler isn't ignored after exec.
-func passSignalsOn() {
+func unignoreSignals() {
 	for _, s := range []os.Signal{syscall.SIGINT, syscall.SIGHUP} {
 		if signal.Ignored(s) {
 			signal.Notify(make(chan os.Signal, 1), s)

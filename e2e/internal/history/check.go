@@ -41,7 +41,7 @@ type reporter func(kind Kind, format string, args ...any)
 
 // Check returns all violations. The caller decides which of them a fault may cause.
 func (h History) Check() (found []Violation) {
-	about := func(key string) reporter {
+	reporterFor := func(key string) reporter {
 		return func(kind Kind, format string, args ...any) {
 			found = append(found, Violation{kind, key, fmt.Sprintf(format, args...)})
 		}
@@ -50,12 +50,12 @@ func (h History) Check() (found []Violation) {
 	locks := h.byLock()
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
 		for _, check := range []func(History, reporter){checkOwners, checkRenewals, checkNotApplied, checkLinearizable} {
-			check(locks[key], about(key))
+			check(locks[key], reporterFor(key))
 		}
 	}
 
-	checkSlots(locks, about)
-	checkQuota(h.Where(func(r Request) bool { return r.Op == Count }), about(""))
+	checkSlots(locks, reporterFor)
+	checkQuota(h.Where(func(r Request) bool { return r.Op == Count }), reporterFor(""))
 	return found
 }
 
@@ -69,26 +69,26 @@ func (h History) byLock() map[string]History {
 // tenure is the time in which an owner was entitled to work: from the response to its grant until
 // its lease expired, or a client asked to end it.
 type tenure struct {
-	grant Request
-	asked time.Duration // time of the owner's first attempt to acquire
-	until time.Duration
+	grant        Request
+	firstAttempt time.Duration // time of the owner's first attempt to acquire
+	until        time.Duration
 }
 
 func tenures(lock History) (all []tenure) {
 	for _, grant := range lock.Where(Request.Granted) {
-		asked := grant.Sent
+		firstAttempt := grant.Sent
 		expires := grant.Lease.Expires
 		ended := forever
 		for _, r := range lock.Where(Request.mayHaveChanged) {
 			switch {
 			case r.Owner == grant.Owner && r.setsExpiry():
-				asked = min(asked, r.Sent)
+				firstAttempt = min(firstAttempt, r.Sent)
 				expires = max(expires, r.Lease.Expires)
 			case r.Owner == grant.Owner || r.IfMatch == grant.Lease.Token:
 				ended = min(ended, r.Sent)
 			}
 		}
-		all = append(all, tenure{grant, asked, min(expires, ended)})
+		all = append(all, tenure{grant, firstAttempt, min(expires, ended)})
 	}
 
 	slices.SortFunc(all, func(a, b tenure) int { return cmp.Compare(a.grant.Received, b.grant.Received) })
@@ -105,7 +105,7 @@ func checkOwners(lock History, report reporter) {
 			}
 
 			rise := next.grant.Lease.Token - earlier.grant.Lease.Token
-			isCertainlyLater := next.asked > earlier.grant.Received
+			isCertainlyLater := next.firstAttempt > earlier.grant.Received
 			if rise == 0 || (rise < 0 && isCertainlyLater) {
 				report(TokenFell, "%v, after %v", next.grant, earlier.grant)
 			}

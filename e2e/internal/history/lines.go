@@ -50,7 +50,7 @@ func (h History) bySlot() (all History) {
 }
 
 // checkSlots counts the holders of each pool, whichever slots the responses have named.
-func checkSlots(locks map[string]History, about func(key string) reporter) {
+func checkSlots(locks map[string]History, reporterFor func(key string) reporter) {
 	pools := map[string][]tenure{}
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
 		for _, t := range tenures(locks[key]) {
@@ -69,7 +69,7 @@ func checkSlots(locks map[string]History, about func(key string) reporter) {
 				}
 			}
 			if holders > next.grant.Slots {
-				about(next.grant.Key)(SecondOwner, "%d holders of %d slots after %v", holders, next.grant.Slots, next.grant)
+				reporterFor(next.grant.Key)(SecondOwner, "%d holders of %d slots after %v", holders, next.grant.Slots, next.grant)
 			}
 		}
 	}

@@ -51,12 +51,12 @@ func (h History) checkReading(r Reading) (kind Kind, detail string) {
 	if i < 0 {
 		return "", ""
 	}
-	lacked := h.Upgrades[i]
+	missing := h.Upgrades[i]
 
 	// An upgrade may take as long as a revocation. After that, a notice is an excuse only if changes are really lost.
-	pass := Pass{Ending: Ending{Confirmed: lacked.Confirmed}, At: r.At, Sent: r.Sent, Received: r.Received}
+	pass := Pass{Ending: Ending{Confirmed: missing.Confirmed}, At: r.At, Sent: r.Sent, Received: r.Received}
 	if !h.IsLate(pass) || (h.HasLoss && h.isNoticed(pass)) {
 		return "", ""
 	}
-	return Outdated, fmt.Sprintf("ended with upgrade %d, although upgrade %d was confirmed at %v", r.Number, lacked.Number, lacked.Confirmed)
+	return Outdated, fmt.Sprintf("ended with upgrade %d, although upgrade %d was confirmed at %v", r.Number, missing.Number, missing.Confirmed)
 }

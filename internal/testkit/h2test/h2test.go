@@ -219,7 +219,7 @@ func (c *Client) receive() {
 		c.mu.Lock()
 		c.state.IsClosed = !isOpen
 		if isOpen {
-			c.note(frame)
+			c.record(frame)
 		}
 		c.mu.Unlock()
 
@@ -230,7 +230,7 @@ func (c *Client) receive() {
 	}
 }
 
-func (c *Client) note(frame http2.Frame) {
+func (c *Client) record(frame http2.Frame) {
 	r := c.state.Responses[frame.Header().StreamID]
 	switch f := frame.(type) {
 	case *http2.SettingsFrame:
@@ -249,11 +249,11 @@ func (c *Client) note(frame http2.Frame) {
 		r.Body += string(f.Data())
 		r.IsComplete = f.StreamEnded()
 	case *http2.MetaHeadersFrame:
-		r.noteFields(f)
+		r.recordFields(f)
 	}
 }
 
-func (r *Response) noteFields(f *http2.MetaHeadersFrame) {
+func (r *Response) recordFields(f *http2.MetaHeadersFrame) {
 	fields := http.Header{}
 	for _, field := range f.RegularFields() {
 		fields.Add(field.Name, field.Value)

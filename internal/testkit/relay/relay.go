@@ -100,11 +100,11 @@ type packet struct {
 
 // forward copies data until from is closed. It keeps reading while earlier data is delayed, as a network does.
 func forward(to, from net.Conn, delay func() time.Duration, rewrite func([]byte) []byte) {
-	underWay := make(chan packet, 1024)
-	defer close(underWay)
+	inFlight := make(chan packet, 1024)
+	defer close(inFlight)
 
 	go func() {
-		for p := range underWay {
+		for p := range inFlight {
 			time.Sleep(time.Until(p.due))
 			_, _ = to.Write(p.data) // the other direction notices a closed connection
 		}
@@ -117,6 +117,6 @@ func forward(to, from net.Conn, delay func() time.Duration, rewrite func([]byte)
 		if err != nil {
 			return
 		}
-		underWay <- packet{rewrite(bytes.Clone(buffer[:n])), time.Now().Add(delay())}
+		inFlight <- packet{rewrite(bytes.Clone(buffer[:n])), time.Now().Add(delay())}
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// registered is the content of NAME.registry.json: the keys that a gateway has issued, and its last lists.
-type registered struct {
+// savedRegistry is the content of NAME.registry.json: the keys that a gateway has issued, and its last lists.
+type savedRegistry struct {
 	Keys       []issuedKey
 	Projects   []any
 	ListedKeys []any `json:"listed_keys"`
@@ -35,7 +35,7 @@ type issuedKey struct {
 // as it did, and that the registry takes further changes.
 func WantRegistry(t *testing.T, name string, storage changes.Storage) {
 	t.Helper()
-	var want registered
+	var want savedRegistry
 	must(t, json.Unmarshal(Read(t, name+".registry.json"), &want))
 	r, err := registry.Load(t.Context(), storage, registry.Config{})
 	must(t, err)

@@ -24,8 +24,8 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// longEnough is an age for the history at which it keeps all saved events.
-const longEnough = 200 * 365 * 24 * time.Hour
+// keepForever is an age for the history at which it keeps all saved events.
+const keepForever = 200 * 365 * 24 * time.Hour
 
 // Read returns a file in testdata.
 func Read(t *testing.T, name string) []byte {
@@ -136,7 +136,7 @@ func (a Acknowledged) WantLeases(t *testing.T, s Store) {
 // got new events.
 func WantHistory(t *testing.T, name string, keeper audit.Keeper) {
 	t.Helper()
-	h := historytest.Open(t, keeper, audit.Retention{Age: longEnough})
+	h := historytest.Open(t, keeper, audit.Retention{Age: keepForever})
 	var all []*audit.Entry
 	queries := []audit.Query{{Limit: 1000}}
 	for line := range bytes.Lines(Read(t, name+".audit.jsonl")) {

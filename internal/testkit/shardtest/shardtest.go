@@ -94,15 +94,15 @@ func (p Proxy) serve(ctx context.Context, client net.Conn) error {
 
 		if words[0] == "subscribe" { // from now on, messages come without a command
 			go func() { _, _ = io.Copy(client, shards[0]) }()
-			_, err = io.Copy(flushing{shards[0].Writer}, in)
+			_, err = io.Copy(flushWriter{shards[0].Writer}, in)
 			return err
 		}
 	}
 }
 
-type flushing struct{ to *bufio.Writer }
+type flushWriter struct{ to *bufio.Writer }
 
-func (f flushing) Write(data []byte) (int, error) {
+func (f flushWriter) Write(data []byte) (int, error) {
 	n, err := f.to.Write(data)
 	return n, errors.Join(err, f.to.Flush())
 }
@@ -128,7 +128,7 @@ func (p Proxy) run(shards []*bufio.ReadWriter, command []byte, words []string) (
 	}
 
 	for _, shard := range shards {
-		if _, err := (flushing{shard.Writer}).Write(command); err != nil {
+		if _, err := (flushWriter{shard.Writer}).Write(command); err != nil {
 			return nil, err
 		}
 		if reply, _, err = read(shard.Reader); err != nil {
