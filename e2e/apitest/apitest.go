@@ -23,7 +23,7 @@ import (
 type Document struct {
 	Spec       *openapi3.T
 	router     routers.Router
-	operations map[string]*openapi3.Operation // the operations by their operationId
+	operations map[string]*openapi3.Operation // keyed by operationId
 }
 
 // Open parses the document.
@@ -37,7 +37,7 @@ func Open(t testing.TB) *Document {
 		t.Fatal(err)
 	}
 
-	spec.Servers = nil // otherwise the router accepts only the servers' addresses
+	spec.Servers = nil // otherwise the router only matches the listed server URLs
 	d := &Document{Spec: spec, operations: map[string]*openapi3.Operation{}}
 	for _, path := range spec.Paths.Map() {
 		for _, operation := range path.Operations() {
@@ -52,10 +52,10 @@ func Open(t testing.TB) *Document {
 	return d
 }
 
-// Forwarded is the operation id of all requests that aren't lock requests.
+// Forwarded is the operation ID for all non-lock requests.
 const Forwarded = "forwarded"
 
-// forwarded returns the responses in the extension x-forwarded as an operation.
+// forwarded builds an operation from the responses in the x-forwarded extension.
 func forwarded(t testing.TB, spec *openapi3.T) *openapi3.Operation {
 	t.Helper()
 	extension, _ := spec.Extensions["x-forwarded"].(map[string]any)
@@ -89,16 +89,15 @@ func (d *Document) Operations() map[string][]string {
 	return all
 }
 
-// Response is a response of the gateway.
+// Response is a gateway response to be checked.
 type Response struct {
-	Operation string // operation id of the request
+	Operation string // the request's operation ID
 	Status    int
 	Header    http.Header
 	Body      string
 }
 
-// Check returns an error unless everything the document describes is there and valid. The response
-// may have more headers.
+// Check returns an error if r doesn't conform to the document. Undocumented headers are allowed.
 func (d *Document) Check(r Response) error {
 	documented := d.Responses(r.Operation).Status(r.Status)
 	if documented == nil {
@@ -121,7 +120,7 @@ func (d *Document) Check(r Response) error {
 	return nil
 }
 
-// validate checks required headers, and the values of headers and body.
+// validate checks that the required headers are present and that the headers and body match their schemas.
 func (d *Document) validate(r Response) error {
 	input := &openapi3filter.ResponseValidationInput{
 		RequestValidationInput: &openapi3filter.RequestValidationInput{

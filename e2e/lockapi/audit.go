@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// CheckAuditLines checks that each lock request has one audit line, and what that contains.
+// CheckAuditLines checks that each lock request produces exactly one audit line with the expected fields.
 func CheckAuditLines(t *testing.T, start harness.Starter) {
 	project, owner, other := uuid.New(), uuid.New(), uuid.New()
 	g := start(t, nil)
@@ -81,7 +81,7 @@ func CheckAuditLines(t *testing.T, start harness.Starter) {
 	unmatched.AuditLine(t).WantFields(t, harness.Record{"operation": "none", "method": "GET", "path": "/locks/key/lease/[uuid]"})
 }
 
-// fingerprint is what the audit log shows of a lock token.
+// fingerprint returns a lock token as it appears in the audit log.
 func fingerprint(token uuid.UUID) string {
 	sum := sha256.Sum256([]byte(token.String()))
 	return hex.EncodeToString(sum[:])[:16]

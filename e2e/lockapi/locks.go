@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// CheckLocks checks the five operations, with one gateway for each store. Each case uses projects of its own.
+// CheckLocks checks the five lock operations, using one gateway per store. Each case uses its own projects.
 func CheckLocks(t *testing.T, start harness.Starter) {
 	harness.EachStoreURL(t, func(t *testing.T, url string) {
 		g := start(t, harness.Settings{"GATEWAY_STORE": url})
@@ -98,7 +98,7 @@ func testHoldersAreShown(t *testing.T, g *harness.Gateway) {
 	first.AuditLine(t).WantFields(t, harness.Record{"holder": want[0].Holder, "acquired_at": Timestamp(want[0].AcquiredAt)})
 }
 
-// testForceReleaseOfOneLease frees a lock only if nobody else has acquired it meanwhile.
+// testForceReleaseOfOneLease checks that a force release with If-Match succeeds only if the lock hasn't been reacquired.
 func testForceReleaseOfOneLease(t *testing.T, g *harness.Gateway) {
 	c, owner := g.Client(t, uuid.New()), uuid.New()
 	seen := c.Acquire("key", owner, 60).Header.Get("ETag")
@@ -136,8 +136,8 @@ func testTakeover(t *testing.T, g *harness.Gateway) {
 // Timestamp formats a time as the API does.
 func Timestamp(t time.Time) string { return t.Format("2006-01-02T15:04:05.000Z") }
 
-// CheckValidationOrder sends a request in which everything is wrong, then corrects one part
-// after the other, in the order of the checks.
+// CheckValidationOrder sends a request that is invalid in every way, then fixes one part at a time in the order the
+// gateway validates them.
 func CheckValidationOrder(t *testing.T, start harness.Starter) {
 	c := start(t, nil).Client(t, uuid.New())
 	anon := c.Gateway.Mint(t, auth.Grant{Kind: auth.Anon, Project: uuid.New()})
@@ -162,7 +162,7 @@ func CheckValidationOrder(t *testing.T, start harness.Starter) {
 	c.Do(r).Want(409, "lock_ownership_lost").Quota()
 }
 
-// CheckRequestID checks that a valid request id is returned, and that an invalid one is refused without being quoted.
+// CheckRequestID checks that a valid request ID is echoed and that an invalid one is refused without being echoed.
 func CheckRequestID(t *testing.T, start harness.Starter) {
 	c, id := start(t, nil).Client(t, uuid.New()), strings.ToUpper(uuid.NewString())
 	for _, r := range []harness.Request{

@@ -48,7 +48,7 @@ func CheckQuota(t *testing.T, start harness.Starter) {
 
 		q := r.Quota()
 		want := last.Remaining - 1
-		if q.Reset != last.Reset { // a new minute has begun
+		if q.Reset != last.Reset { // a new minute started
 			want = limit - 1
 		}
 		if q.Remaining != want {

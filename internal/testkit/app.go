@@ -8,19 +8,20 @@ import (
 	"time"
 )
 
-// App is a *fiber.App. With that type, the tests of all packages would have to link Fiber.
+// App is the subset of *fiber.App that ServeApp needs. Using the concrete type would link Fiber into every package's tests.
 type App interface {
 	Listener(net.Listener) error
 	ShutdownWithTimeout(time.Duration) error
 }
 
-// ServeApp serves app on listener until the test ends or calls stop. Both wait for the requests in progress.
+// ServeApp serves app on listener until the test ends or calls stop. Either way, shutdown waits for in-flight requests.
 func ServeApp(t testing.TB, app App, listener net.Listener) (stop func()) {
 	listener = onceCloseListener{listener, sync.OnceValue(listener.Close)}
 	served := make(chan error, 1)
 	go func() { served <- app.Listener(listener) }()
 
-	// Fiber's shutdown does nothing if that goroutine hasn't run yet, so it comes last. A closed listener always ends it.
+	// Fiber's shutdown is a no-op if the goroutine above hasn't run yet. Close the listener first, which always ends
+	// the goroutine, and shut down last.
 	var once sync.Once
 	stop = func() {
 		once.Do(func() {

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// InOneMinute calls play until a call begins and ends in the same clock minute, which no earlier call has touched. It's
-// for tests of rate limits on the real clock. What a call reports to its t after that minute has ended is ignored, except
-// in the last call.
+// InOneMinute runs test, retrying in a fresh minute until an attempt starts and finishes within the same wall-clock
+// minute. Use it to test rate limits against the real clock. Failures reported after an attempt's minute has ended are
+// ignored, except on the last attempt.
 func InOneMinute(t testing.TB, test func(t testing.TB)) {
 	t.Helper()
 	const attempts = 4
@@ -28,10 +28,10 @@ func InOneMinute(t testing.TB, test func(t testing.TB)) {
 	t.Fatalf("none of %d attempts has ended in the minute in which it began", attempts)
 }
 
-// AvoidMidnight waits for the next day in UTC if a test of this length wouldn't end today. A new day refills quotas.
+// AvoidMidnight sleeps until midnight UTC if a test of the given length would otherwise cross it, since quotas reset then.
 func AvoidMidnight(length time.Duration) { AvoidEndOf(24*time.Hour, length) }
 
-// AvoidEndOf is AvoidMidnight for the windows of another period.
+// AvoidEndOf is like AvoidMidnight, for windows of any period.
 func AvoidEndOf(period, length time.Duration) {
 	if left := timeLeftIn(period); left < length {
 		time.Sleep(left)
@@ -42,14 +42,14 @@ func timeLeftIn(period time.Duration) time.Duration {
 	return time.Until(time.Now().Truncate(period).Add(period))
 }
 
-// attempt is a test whose failures count only until the end of a minute.
+// attempt is a testing.TB that ignores failures after its end time, unless it's the last attempt.
 type attempt struct {
 	testing.TB
 	end    time.Time
 	isLast bool
 }
 
-// abandoned is the panic that ends a late attempt.
+// abandoned is the panic value used to abort an attempt that overran its minute.
 type abandoned struct{}
 
 func (a attempt) isLate() bool { return !time.Now().Before(a.end) }

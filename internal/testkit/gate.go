@@ -2,7 +2,7 @@ package testkit
 
 import "sync"
 
-// GatedLog is a log whose writes block until Open is called, like a pipe that isn't read.
+// GatedLog is a log whose writes block until Open is called, like a pipe that nobody is reading.
 type GatedLog struct {
 	Log
 
@@ -10,7 +10,7 @@ type GatedLog struct {
 	block, open     func()
 }
 
-// NewGatedLog returns a closed GatedLog.
+// NewGatedLog returns a GatedLog that initially blocks writes.
 func NewGatedLog() *GatedLog {
 	l := &GatedLog{blocked: make(chan struct{}), opened: make(chan struct{})}
 	l.block = sync.OnceFunc(func() { close(l.blocked) })
@@ -28,5 +28,5 @@ func (l *GatedLog) Write(p []byte) (int, error) {
 // Blocked returns a channel that is closed when the first write begins.
 func (l *GatedLog) Blocked() <-chan struct{} { return l.blocked }
 
-// Open lets all writes pass. Calling it again does nothing.
+// Open unblocks all writes. Calling it again has no effect.
 func (l *GatedLog) Open() { l.open() }

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// Log is the service log of a test, safe to read while it's written.
+// Log collects log output during a test. It's safe for concurrent use.
 type Log struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -37,7 +37,7 @@ func (l *Log) String() string {
 	return l.text.String()
 }
 
-// Count returns the number of records that contain all of the texts.
+// Count returns the number of log lines that contain all the given strings.
 func (l *Log) Count(texts ...string) (count int) {
 	for record := range strings.Lines(l.String()) {
 		if !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(record, text) }) {

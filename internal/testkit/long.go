@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Long marks a test as too slow for `make test`, and skips it unless TEST_LONG is set. `make test-long` finds these
-// tests by the line testkit.Long(t), so the test function has to call it itself.
+// Long marks a test as too slow for `make test` and skips it unless TEST_LONG is set. `make test-long` finds these
+// tests by searching for the line testkit.Long(t), so the test function must call it directly.
 func Long(t *testing.T) {
 	t.Helper()
 	caller, _, _, _ := runtime.Caller(1)

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// InMountNamespace runs the calling test again, in a process whose mounts no other process sees. It reports whether this is
-// that process. It skips the test if the user may not mount.
+// InMountNamespace reruns the calling test in a child process with a private mount namespace. It returns true in the
+// child and false in the parent. It skips the test if the user lacks permission to mount.
 func InMountNamespace(t *testing.T) bool {
 	t.Helper()
 	const marker = "IN_MOUNT_NAMESPACE"
@@ -27,8 +27,8 @@ func InMountNamespace(t *testing.T) bool {
 	return false
 }
 
-// Mount shows a file or a folder at another path until the test ends, as a container's volume does. Call it only where
-// [InMountNamespace] has reported true.
+// Mount bind-mounts a file or directory at target until the test ends, like a container volume. Call it only if
+// [InMountNamespace] returned true.
 func Mount(t *testing.T, source, target string) {
 	t.Helper()
 	if err := syscall.Mount(source, target, "", syscall.MS_BIND, ""); err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/procfs"
 )
 
-// isolate gives a server its own process group. When the shell that started the tests exits, as it may under nohup, the
-// kernel resumes all frozen processes in the tests' group.
+// isolate puts a server in its own process group. Otherwise the kernel would resume a frozen server when the shell that
+// started the tests exits, as can happen under nohup.
 func isolate(cmd *exec.Cmd, lastSignal syscall.Signal) {
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
@@ -31,8 +31,8 @@ func Children(pid int) (children []int) {
 	return children
 }
 
-// AwaitFreeze waits until all threads of a process have stopped, if the signal that it has just got is SIGSTOP.
-// Sending that signal doesn't wait: the other threads go on until the one that handles it gets a processor.
+// AwaitFreeze waits until all of a process's threads have stopped. It does nothing unless sent is SIGSTOP. The signal
+// is asynchronous: other threads keep running until the thread that handles it is scheduled.
 func AwaitFreeze(t testing.TB, pid int, sent syscall.Signal) {
 	t.Helper()
 	if sent != syscall.SIGSTOP {
@@ -40,7 +40,7 @@ func AwaitFreeze(t testing.TB, pid int, sent syscall.Signal) {
 	}
 
 	Eventually(t, fmt.Sprintf("process %d is frozen", pid), func() bool {
-		threads, _ := procfs.AllThreads(pid) // a process that has ended has no threads
+		threads, _ := procfs.AllThreads(pid) // an exited process has no threads
 		return !slices.ContainsFunc(threads, canRun)
 	})
 }

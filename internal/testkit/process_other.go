@@ -25,5 +25,5 @@ func Children(pid int) (children []int) {
 	return children
 }
 
-// AwaitFreeze can't see a process's threads on this system, so it doesn't wait.
+// AwaitFreeze does nothing on this system, where it can't inspect a process's threads.
 func AwaitFreeze(testing.TB, int, syscall.Signal) {}

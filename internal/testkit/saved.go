@@ -6,10 +6,10 @@ import (
 	"unicode/utf16"
 )
 
-// SavedForms returns a text in the encodings and line endings that editors may save it in, by the name of each form.
+// SavedForms returns text in the various encodings and line endings that editors may use, keyed by format name.
 func SavedForms(text string) map[string]string {
 	wide := func(order binary.ByteOrder, units any) string {
-		data, _ := binary.Append(nil, order, units) // slices of integers can be encoded
+		data, _ := binary.Append(nil, order, units) // can't fail for integer slices
 		return string(data)
 	}
 

@@ -7,8 +7,9 @@ import (
 	"testing"
 )
 
-// StartServer starts a process that the test may freeze, and returns a channel that is closed when it has exited. On
-// Linux, it gets lastSignal if the tests end without their cleanups, as they do after a timeout or Ctrl-C.
+// StartServer starts a process that the test may freeze, and returns a channel that is closed when the process exits.
+// On Linux, the process receives lastSignal if the tests exit without running cleanups, such as after a timeout or
+// Ctrl-C.
 func StartServer(t testing.TB, cmd *exec.Cmd, lastSignal syscall.Signal) <-chan struct{} {
 	t.Helper()
 	isolate(cmd, lastSignal)
@@ -17,11 +18,11 @@ func StartServer(t testing.TB, cmd *exec.Cmd, lastSignal syscall.Signal) <-chan 
 	exited := make(chan struct{})
 	go func() {
 		defer close(exited)
-		runtime.LockOSThread() // Linux sends lastSignal when this thread ends, so no other goroutine may get it
+		runtime.LockOSThread() // Linux sends lastSignal when this thread exits, so keep other goroutines off it
 		defer runtime.UnlockOSThread()
 
 		started <- cmd.Start()
-		_ = cmd.Wait() // tests kill their servers
+		_ = cmd.Wait() // an error is expected, since tests kill their servers
 	}()
 
 	if err := <-started; err != nil {
@@ -30,7 +31,7 @@ func StartServer(t testing.TB, cmd *exec.Cmd, lastSignal syscall.Signal) <-chan 
 	return exited
 }
 
-// AwaitExit waits for a process that has been told to end, and ignores its exit status.
+// AwaitExit waits for a process that was told to exit, ignoring its exit status.
 func AwaitExit(t testing.TB, cmd *exec.Cmd) {
 	t.Helper()
 	Wait(t, func() { _ = cmd.Wait() }, cmd.Path+" to exit")

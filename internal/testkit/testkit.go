@@ -1,4 +1,4 @@
-// Package testkit has helpers for the tests of several packages.
+// Package testkit provides test helpers shared by several packages.
 package testkit
 
 import (
@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// maxWait limits the waits of this package. It's generous: it only matters when a test fails.
+// maxWait is the timeout for this package's helpers. It's generous because it only matters when a test fails.
 const maxWait = time.Minute
 
 // Eventually waits until condition is true.
@@ -27,12 +27,12 @@ func Await[T comparable](want T, read func() T) T {
 			return got
 		}
 
-		// Many conditions send a request, so a long wait checks less often.
+		// Back off as the wait grows, since many conditions send a request.
 		time.Sleep(min(max(waited/50, 5*time.Millisecond), 50*time.Millisecond))
 	}
 }
 
-// Receive returns the next value of a channel. If none comes in time, it ends the test.
+// Receive returns the next value from a channel. It fails the test on timeout.
 func Receive[T any](t testing.TB, from <-chan T, what string) (value T) {
 	t.Helper()
 	select {
@@ -43,7 +43,7 @@ func Receive[T any](t testing.TB, from <-chan T, what string) (value T) {
 	return value
 }
 
-// Wait calls a function that blocks, like a WaitGroup's Wait. If that doesn't return in time, it ends the test.
+// Wait calls a blocking function, such as a WaitGroup's Wait method. It fails the test on timeout.
 func Wait(t testing.TB, wait func(), what string) {
 	t.Helper()
 	returned := make(chan struct{})

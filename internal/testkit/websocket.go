@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// ServeWebSocket accepts a WebSocket and ignores what arrives on it, until the client leaves.
+// ServeWebSocket accepts a WebSocket connection and discards incoming data until the client disconnects.
 func ServeWebSocket(t testing.TB, w http.ResponseWriter) {
 	conn, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// AdminGet gets a path of the admin listener. Status 0 means that there was no response.
+// AdminGet sends a GET request to the admin listener. It returns status 0 if there was no response.
 func (g *Gateway) AdminGet(path string) (status int, body string) {
 	ctx, cancel := context.WithTimeout(context.Background(), MaxWait)
 	defer cancel()
@@ -21,7 +21,7 @@ func (g *Gateway) AdminGet(path string) (status int, body string) {
 	if err != nil {
 		return 0, err.Error()
 	}
-	request.Header.Set("Accept-Encoding", "identity") // compressing is very slow with the race detector
+	request.Header.Set("Accept-Encoding", "identity") // compression is very slow under the race detector
 
 	r, err := http.DefaultClient.Do(request)
 	if err != nil {
@@ -35,7 +35,7 @@ func (g *Gateway) AdminGet(path string) (status int, body string) {
 	return r.StatusCode, string(text)
 }
 
-// WantAdmin fails the test unless a path of the admin listener has this status, and words in its body.
+// WantAdmin fails the test unless the admin endpoint at path returns the given status and a body containing words.
 func (g *Gateway) WantAdmin(path string, status int, words string) {
 	g.t.Helper()
 	if got, body := g.AdminGet(path); got != status || !strings.Contains(body, words) {
@@ -43,7 +43,7 @@ func (g *Gateway) WantAdmin(path string, status int, words string) {
 	}
 }
 
-// UntilAdmin waits until a path of the admin listener responds with 200, and these words.
+// UntilAdmin waits until the admin endpoint at path returns 200 and a body containing words.
 func (g *Gateway) UntilAdmin(t *testing.T, path, words string) {
 	t.Helper()
 	testkit.Eventually(t, fmt.Sprintf("%s responds with 200 and %q", path, words), func() bool {
@@ -52,7 +52,7 @@ func (g *Gateway) UntilAdmin(t *testing.T, path, words string) {
 	})
 }
 
-// Notices returns the gateway's notices of one severity.
+// Notices returns the gateway's notices with the given severity.
 func (g *Gateway) Notices(severity health.Severity) (found []health.Notice) {
 	g.t.Helper()
 	_, body := g.AdminGet("/notices")

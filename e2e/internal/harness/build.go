@@ -15,15 +15,15 @@ import (
 	"testing"
 )
 
-// previousRelease is the commit whose gateways may share a store with this one.
+// previousRelease is the commit of the previous release, which must be able to share a store with this version.
 const previousRelease = "ea9607cc"
 
 var binary string // set by Suite.Run
 
-// Binary returns the path of the gateway under test. It's alone in its folder, which can therefore be added to PATH.
+// Binary returns the path of the gateway under test. Its directory contains nothing else, so it's safe to add to PATH.
 func Binary() string { return binary }
 
-// Build compiles a program in a folder, and writes it to path. It uses the flags of the tests, so that packages come from
+// Build compiles program in dir and writes the binary to path. It uses the same flags as the tests in order to reuse
 // their build cache.
 func Build(dir, program, path string) error {
 	info, ok := debug.ReadBuildInfo()
@@ -40,8 +40,8 @@ func BuildLikeRelease(path string) error {
 	return runTool("make", "-C", RepoPath("."), "build", "OUTPUT="+path)
 }
 
-// PreviousBinary returns the path of the previous release. The first call builds it from git's history, unless an earlier
-// run has done so.
+// PreviousBinary returns the path of the previous release's binary. The first call builds it from git history, unless
+// an earlier test run already did.
 func PreviousBinary(t testing.TB) string {
 	t.Helper()
 	path, err := previousBinary()
@@ -54,7 +54,7 @@ func PreviousBinary(t testing.TB) string {
 var previousBinary = sync.OnceValues(func() (string, error) {
 	path := RepoPath(".tools/bin/gateway-" + previousRelease)
 
-	// Several suites need it at the same time. The lock keeps them from all compiling it.
+	// Several suites need the binary concurrently. The lock ensures that only one of them builds it.
 	lock, err := os.Open(RepoPath("e2e"))
 	if err != nil {
 		return "", err
@@ -70,7 +70,7 @@ var previousBinary = sync.OnceValues(func() (string, error) {
 	return path, buildCommit(previousRelease, path)
 })
 
-// buildCommit builds the gateway of a commit as it was released.
+// buildCommit makes a release build of the gateway at the given commit.
 func buildCommit(commit, path string) error {
 	source, err := os.MkdirTemp("", "gateway-"+commit+"-")
 	if err != nil {
@@ -81,7 +81,7 @@ func buildCommit(commit, path string) error {
 		return err
 	}
 
-	// Renaming it last guarantees that the file is complete.
+	// Build under a temporary name so that path never holds a partial file.
 	unfinished := fmt.Sprint(path, ".", os.Getpid())
 	if err := runTool("make", "-C", source, "build", "VERSION="+commit, "OUTPUT="+unfinished); err != nil {
 		return err
@@ -89,7 +89,7 @@ func buildCommit(commit, path string) error {
 	return os.Rename(unfinished, path)
 }
 
-// checkOut writes the files of a commit into a folder.
+// checkOut extracts a commit's files into dir.
 func checkOut(commit, dir string) error {
 	var stderr bytes.Buffer
 	git := exec.CommandContext(context.Background(), "git", "-C", RepoPath("."), "archive", "--format=zip", "-0", commit) //nolint:gosec // our own arguments

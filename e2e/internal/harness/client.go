@@ -27,20 +27,20 @@ type Client struct {
 	HTTP       *http.Client
 }
 
-// Client returns a client with a service-role key of a project.
+// Client returns a client with a service-role key for project.
 func (g *Gateway) Client(t testing.TB, project uuid.UUID) *Client {
 	t.Helper()
 	return g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project}))
 }
 
-// ClientWith returns a client with any credential, or without one.
+// ClientWith returns a client that uses the given credential, which may be empty.
 func (g *Gateway) ClientWith(t testing.TB, credential string) *Client {
 	transport := &http.Transport{MaxIdleConnsPerHost: 64, TLSClientConfig: &tls.Config{RootCAs: g.Roots}}
 	t.Cleanup(transport.CloseIdleConnections)
 	return &Client{t: t, Gateway: g, Credential: credential, HTTP: &http.Client{Transport: transport, Timeout: MaxWait}}
 }
 
-// From makes the client connect from a loopback address, without TLS. It returns the client.
+// From makes the client connect from the given loopback address, without TLS. It returns c.
 func (c *Client) From(address net.IP) *Client {
 	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: address}}
 	c.HTTP.Transport = &http.Transport{DialContext: dialer.DialContext}
@@ -61,31 +61,31 @@ func (g *Gateway) Mint(t testing.TB, grant auth.Grant) string {
 	return credential
 }
 
-// Acquire sends [Acquire].
+// Acquire sends an [Acquire] request.
 func (c *Client) Acquire(key string, token uuid.UUID, ttl int) Response {
 	c.t.Helper()
 	return c.Do(Acquire(key, token, ttl))
 }
 
-// Renew sends [Renew].
+// Renew sends a [Renew] request.
 func (c *Client) Renew(key string, token uuid.UUID, ttl int) Response {
 	c.t.Helper()
 	return c.Do(Renew(key, token, ttl))
 }
 
-// Release sends [Release].
+// Release sends a [Release] request.
 func (c *Client) Release(key string, token uuid.UUID) Response {
 	c.t.Helper()
 	return c.Do(Release(key, token))
 }
 
-// Read sends [Read].
+// Read sends a [Read] request.
 func (c *Client) Read(key string) Response {
 	c.t.Helper()
 	return c.Do(Read(key))
 }
 
-// ForceRelease sends [ForceRelease].
+// ForceRelease sends a [ForceRelease] request.
 func (c *Client) ForceRelease(key string) Response {
 	c.t.Helper()
 	return c.Do(ForceRelease(key))
@@ -163,7 +163,7 @@ func (c *Client) OverQuota(r Request) Response {
 	}
 }
 
-// UntilDecided repeats a lock request while the store is unavailable.
+// UntilDecided retries a lock request for as long as the store is unavailable.
 func (c *Client) UntilDecided(r Request) (got Response) {
 	c.t.Helper()
 	testkit.Eventually(c.t, "the store decides", func() bool {
@@ -173,7 +173,7 @@ func (c *Client) UntilDecided(r Request) (got Response) {
 	return got
 }
 
-// UntilWaiting waits until a read shows this number of waiters.
+// UntilWaiting waits until reading the lock shows count waiters.
 func (c *Client) UntilWaiting(key string, count int) {
 	c.t.Helper()
 	testkit.Eventually(c.t, fmt.Sprintf("%d clients wait", count), func() bool {
@@ -181,7 +181,7 @@ func (c *Client) UntilWaiting(key string, count int) {
 	})
 }
 
-// Environ returns the environment in which commands like gateway run use the client's gateway and credential.
+// Environ returns an environment that makes commands such as `gateway run` use this client's gateway and credential.
 func (c *Client) Environ() Settings {
 	return Settings{"LOCKS_URL": c.Gateway.URL, "LOCKS_KEY": c.Credential, "PATH": os.Getenv("PATH")}
 }

@@ -13,15 +13,16 @@ import (
 	"time"
 )
 
-// ExitAtOnce is an environment variable. Without it, the race detector delays the exit by a second.
+// ExitAtOnce is an environment setting that disables the race detector's one-second delay at exit.
 const ExitAtOnce = "GORACE=atexit_sleep_ms=0"
 
-// Command returns a command of the gateway under test. It runs in an empty folder, with the settings as its whole environment.
+// Command returns a command that runs the gateway under test in an empty directory. Its environment comes from s, and
+// nothing is inherited.
 func Command(t testing.TB, s Settings, args ...string) *exec.Cmd {
 	return CommandOf(t, Binary(), s, args...)
 }
 
-// CommandOf is like Command, for the gateway at another path.
+// CommandOf is like Command, but runs the given gateway binary.
 func CommandOf(t testing.TB, program string, s Settings, args ...string) *exec.Cmd {
 	if s["GATEWAY_DOMAINS"] != "" && s["GATEWAY_ACME_URL"] == "" {
 		t.Fatal("a test with GATEWAY_DOMAINS has to set GATEWAY_ACME_URL, because the default is a public authority: use startPebble")
@@ -45,13 +46,13 @@ func WithOpenFiles(limit int) func(*exec.Cmd) {
 	}
 }
 
-// Result is the exit code and the output of a finished command.
+// Result holds the exit code and output of a finished command.
 type Result struct {
 	Code           int
 	Stdout, Stderr string
 }
 
-// Call runs a command of the binary that ends by itself.
+// Call runs a gateway subcommand to completion.
 func Call(t testing.TB, s Settings, stdin string, args ...string) Result {
 	t.Helper()
 	var stdout, stderr Output
@@ -64,7 +65,7 @@ func Call(t testing.TB, s Settings, stdin string, args ...string) Result {
 	return Result{code, stdout.String(), stderr.String()}
 }
 
-// WantError fails the test unless the command failed with an error message that has all these words.
+// WantError fails the test unless the command failed with an error message containing all the given words.
 func (r Result) WantError(t *testing.T, words ...string) {
 	t.Helper()
 	if r.Code != 1 || strings.Contains(r.Stderr, "goroutine ") {
@@ -77,13 +78,14 @@ func (r Result) WantError(t *testing.T, words ...string) {
 	}
 }
 
-// RunShell runs a script in an empty folder, until its first error, and then ends all processes that it has started.
+// RunShell runs a script in an empty directory, stopping at the first error. It then kills any processes the script
+// started and returns the output.
 func RunShell(t *testing.T, script string, environ ...string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*MaxWait)
 	defer cancel()
 
-	// Not a pipe, which the processes in the background would keep open.
+	// Use a file, because background processes would hold a pipe open.
 	log, err := os.Create(filepath.Join(t.TempDir(), "output"))
 	if err != nil {
 		t.Fatal(err)
@@ -96,7 +98,7 @@ func RunShell(t *testing.T, script string, environ ...string) string {
 	shell.Env = slices.Concat(environ, []string{ExitAtOnce, "PATH=" + filepath.Dir(Binary()) + ":" + os.Getenv("PATH") + ":/usr/sbin"})
 	shell.Stdout = log
 	shell.Stderr = log
-	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // its own process group, and no terminal for an interactive shell to take over
+	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // new process group, with no terminal for an interactive shell to take over
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,5 @@
-// Package harness builds the gateway, runs it as a process, sends it requests, and reads its logs. A whole suite with one
-// test looks like this:
+// Package harness builds the gateway, runs it as a process, sends it requests, and reads its logs. A complete suite
+// with one test looks like this:
 //
 //	func TestMain(m *testing.M) { harness.Suite{}.Run(m) }
 //
@@ -17,20 +17,22 @@
 //		refused.AuditLine(t).WantFields(t, harness.Record{"operation": "acquire"})
 //	}
 //
-// A [Gateway] gives out a [Client], which sends a [Request] and returns a [Response]. [Call] runs the program's other
-// commands. Suites that manage gateways themselves, like the fault suite, use the layer below: [Command] and [Process].
+// A [Gateway] provides a [Client], which sends a [Request] and returns a [Response]. [Call] runs the binary's other
+// subcommands. Suites that manage gateways themselves, like the fault suite, use the lower-level [Command] and
+// [Process].
 //
 // # What every test checks
 //
-// When a Gateway stops, at the latest when its test ends, the harness checks its exit code and its logs. They must have
-// no data race, panic, credential or lock token, and an audit line for each lock request that got a response.
-// [Response.Want] checks the request id and the format of errors.
+// When a Gateway stops, either explicitly or at the end of its test, the harness checks its exit code and logs. The
+// logs must not contain a data race, panic, credential or lock token, and every lock request that got a response must
+// have an audit line. [Response.Want] checks the request ID and the error format.
 //
 // # Conventions
 //
-// Helpers fail the test instead of returning an error, so call them from the test's goroutine. Other goroutines use
-// [Client.Send], [Response.Check] and [Dial]. A name with Want checks something, and one with Until waits for it.
+// Helpers fail the test instead of returning an error, so call them from the test's goroutine. Other goroutines should
+// use [Client.Send], [Response.Check] and [Dial]. Helpers named Want assert a condition, and helpers named Until wait
+// for one.
 //
-// Helpers for a single feature don't belong here. Keep them in their suite, or in package fixture if several suites need them.
-// make test compiles this package, so it must not import large libraries.
+// Feature-specific helpers don't belong here. Keep them in their suite, or in package fixture if several suites need
+// them. `make test` compiles this package, so it must not import large libraries.
 package harness

@@ -33,11 +33,12 @@ func ReadFile(t testing.TB, path string) string {
 	return string(data)
 }
 
-// RepoPath returns the absolute path of a file of the repository. Shared helpers need it, because each suite runs in its own folder.
+// RepoPath returns the absolute path of a file in the repository. Shared helpers need it because each suite runs in its
+// own directory.
 func RepoPath(name string) string { return filepath.Join(repoRoot(), name) }
 
 var repoRoot = sync.OnceValue(func() string {
-	dir, _ := os.Getwd() // if that fails, so does the search
+	dir, _ := os.Getwd() // on error, the search below fails too
 	for {
 		if _, err := os.Stat(filepath.Join(dir, "e2e", "go.mod")); err == nil {
 			return dir

@@ -11,13 +11,14 @@ import (
 	"github.com/google/uuid"
 )
 
-// AddSecret names a text that must not appear in the logs. Clients add their credentials and lock tokens themselves.
+// AddSecret registers a string that must not appear in the logs. Clients register their credentials and lock tokens
+// automatically.
 func (g *Gateway) AddSecret(secret string) { g.traffic.addSecret(secret) }
 
-// FindSecret returns one of the gateway's secrets that a text contains, or "".
+// FindSecret returns a registered secret that appears in text, or "" if there is none.
 func (g *Gateway) FindSecret(text string) string { return g.traffic.findSecret(text) }
 
-// AnsweredIDs returns the ids of the lock requests to which the running process has responded.
+// AnsweredIDs returns the IDs of the lock requests that the current process has responded to.
 func (g *Gateway) AnsweredIDs() (ids []string) {
 	for _, a := range g.traffic.answeredSoFar() {
 		ids = append(ids, a.requestID)
@@ -35,15 +36,14 @@ func WantNoCrash(t testing.TB, log string) {
 	}
 }
 
-// checkLogs checks everything the process wrote: no data race, no panic, no secret, one JSON object
-// per line, and an audit line for every lock request that got a response. A kill may cost the lines
-// of the last moment.
+// checkLogs checks the process's output. Each line must be a JSON object, with no data races, panics or secrets. Every
+// lock request that got a response must have an audit line, except just before a kill.
 func (g *Gateway) checkLogs() {
 	g.t.Helper()
 	stdout, stderr := g.Stdout.String(), g.Stderr.String()
 	WantNoCrash(g.t, stderr)
 	if g.isDev {
-		return // `gateway dev` prints text, and a key
+		return // `gateway dev` prints plain text, including a key
 	}
 
 	for _, line := range CompleteLines(stderr) {
@@ -59,7 +59,7 @@ func (g *Gateway) checkLogs() {
 	}
 }
 
-// unaudited returns the ids of the requests that lack an audit line, but for those of the last second before a kill.
+// unaudited returns the IDs of requests with no audit line, ignoring those in the last second before a kill.
 func (g *Gateway) unaudited(answered []lockResponse) (ids []string) {
 	g.t.Helper()
 	if g.isDev {
@@ -86,18 +86,17 @@ func (g *Gateway) unaudited(answered []lockResponse) (ids []string) {
 	return ids
 }
 
-// SummarizedRequests returns the number of requests that an audit line summarizes, or 0 if it is about
-// one request.
+// SummarizedRequests returns the number of requests that a summary audit line covers, or 0 for an ordinary single-request line.
 func SummarizedRequests(line string) int {
 	if !strings.Contains(line, `"requests"`) {
-		return 0 // most lines, which needn't be parsed twice
+		return 0 // common case: avoid parsing the line twice
 	}
 	r, _ := ParseRecord(line)
 	n, _ := r["requests"].(float64)
 	return int(n)
 }
 
-// traffic records what clients have sent and received, to check the logs against it.
+// traffic records what clients sent and received so that the logs can be checked against it.
 type traffic struct {
 	mu       sync.Mutex
 	secrets  map[string]bool    // credentials and signing secrets
@@ -105,7 +104,7 @@ type traffic struct {
 	answered []lockResponse     // responses to lock requests since the last start
 }
 
-// lockResponse is a response.
+// lockResponse records when a lock request got its response.
 type lockResponse struct {
 	requestID string
 	at        time.Time
@@ -113,7 +112,7 @@ type lockResponse struct {
 
 // addSecret adds a credential or a signing secret.
 func (tr *traffic) addSecret(text string) {
-	const shortest = 16 // a shorter text could appear anywhere
+	const shortest = 16 // shorter strings could match by accident
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	if tr.secrets == nil {
@@ -122,7 +121,7 @@ func (tr *traffic) addSecret(text string) {
 	if len(text) >= shortest {
 		tr.secrets[text] = true
 	}
-	// Logs may show the rest of a token, but never the signature that makes it valid.
+	// Logs may show a JWT's header and payload, but never its signature.
 	if parts := strings.Split(text, "."); len(parts) == 3 && len(parts[2]) >= shortest {
 		tr.secrets[parts[2]] = true
 	}
@@ -161,7 +160,7 @@ func (tr *traffic) takeAnswered() (all []lockResponse) {
 	return all
 }
 
-// findSecret returns the first secret in a text, or "".
+// findSecret returns a secret or lock token that appears in text, or "" if there is none.
 func (tr *traffic) findSecret(text string) string {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
@@ -171,7 +170,7 @@ func (tr *traffic) findSecret(text string) string {
 		}
 	}
 
-	// With the race detector, a regular expression would take seconds for a long log.
+	// Scan by hand: under the race detector, a regular expression would take seconds on a long log.
 	const digits = 32
 	text = strings.ReplaceAll(text, "-", "")
 	consecutive := 0

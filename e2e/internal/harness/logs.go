@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// Output is what a process writes. It can be read while the process runs.
+// Output collects a process's output. It's safe to read while the process is running.
 type Output struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
@@ -33,13 +33,13 @@ func (o *Output) String() string {
 // Lines returns the complete lines so far.
 func (o *Output) Lines() []string { return CompleteLines(o.String()) }
 
-// StopReading stops reading an output. The pipe behind it fills, and then blocks the gateway's writes.
+// StopReading stops draining the output, so the pipe fills up and the gateway's writes block.
 func (o *Output) StopReading() { o.mu.Lock() }
 
 // ResumeReading undoes StopReading.
 func (o *Output) ResumeReading() { o.mu.Unlock() }
 
-// CompleteLines splits a text into lines, and drops an unfinished last one.
+// CompleteLines splits text into lines, dropping the last one if it's unterminated.
 func CompleteLines(text string) []string {
 	end := strings.LastIndexByte(text, '\n')
 	if end < 0 {
@@ -48,7 +48,7 @@ func CompleteLines(text string) []string {
 	return strings.Split(text[:end], "\n")
 }
 
-// Record is a JSON object, such as a line of a log.
+// Record is a JSON object, such as a log line.
 type Record map[string]any
 
 // ParseRecord decodes a JSON object.
@@ -74,14 +74,14 @@ func (r Record) WantFields(t *testing.T, want Record) {
 	}
 }
 
-// AuditLines waits for the audit lines of a request. They are written in the background.
+// AuditLines waits for a request's audit lines, which are written asynchronously, and returns them.
 func (g *Gateway) AuditLines(t testing.TB, requestID string, want int) (found []Record) {
 	t.Helper()
 	testkit.Eventually(t, "audit line of request "+requestID, func() bool {
 		found = nil
 		for _, line := range g.Stdout.Lines() {
 			if strings.Contains(line, requestID) && AuditedID(t, line) == requestID {
-				r, _ := ParseRecord(line) // AuditedID has checked it
+				r, _ := ParseRecord(line) // already validated by AuditedID
 				found = append(found, r)
 			}
 		}
@@ -94,13 +94,13 @@ func (g *Gateway) AuditLines(t testing.TB, requestID string, want int) (found []
 	return found
 }
 
-// AuditLine returns the only audit line of a request.
+// AuditLine returns the request's audit line. There must be exactly one.
 func (r Response) AuditLine(t testing.TB) Record {
 	t.Helper()
 	return r.gateway.AuditLines(t, r.Header.Get(RequestIDHeader), 1)[0]
 }
 
-// AuditedID returns the request id of an audit line, which must be its first field.
+// AuditedID returns an audit line's request ID and checks that it's the first field.
 func AuditedID(t testing.TB, line string) string {
 	t.Helper()
 	var r struct {

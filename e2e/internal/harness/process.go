@@ -13,27 +13,27 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// Process is a program that runs in the background of a test.
+// Process is a program running in the background during a test.
 type Process struct {
 	PID int
 
 	t      testing.TB
 	cmd    *exec.Cmd
-	exited chan struct{} // closed when it has exited, and its output has been read
+	exited chan struct{} // closed once the process has exited and its output is drained
 }
 
-// StartProcess starts a command, which must come from Command or exec.CommandContext. When the test ends, it calls the
-// command's Cancel, which kills the process by default.
+// StartProcess starts cmd, which must come from Command or exec.CommandContext. When the test ends, it calls
+// cmd.Cancel, which kills the process by default.
 func StartProcess(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
 	p := spawn(t, cmd)
 
-	context.AfterFunc(t.Context(), func() { _ = cmd.Cancel() }) // the context ends before any cleanup
+	context.AfterFunc(t.Context(), func() { _ = cmd.Cancel() }) // the context is canceled before cleanups run
 	t.Cleanup(func() { testkit.Receive(t, p.exited, cmd.Path+" to exit") })
 	return p
 }
 
-// spawn starts a command that the caller has to end.
+// spawn starts cmd. The caller is responsible for stopping it.
 func spawn(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
 	if err := cmd.Start(); err != nil {
@@ -51,7 +51,7 @@ func spawn(t testing.TB, cmd *exec.Cmd) *Process {
 // String returns the command line.
 func (p *Process) String() string { return p.cmd.String() }
 
-// UntilListening waits until the process accepts TCP connections at an address.
+// UntilListening waits until the process accepts TCP connections on address.
 func (p *Process) UntilListening(address string) {
 	p.t.Helper()
 	testkit.Eventually(p.t, p.cmd.Path+" listens at "+address, func() bool {
@@ -74,8 +74,8 @@ func (p *Process) Signal(signal syscall.Signal) {
 
 func (p *Process) kill() { _ = p.cmd.Process.Kill() } // it may have exited
 
-// Wait waits for the process to exit, and returns its exit code, or -1 if a signal has ended it. After MaxWait, it fails
-// the test and kills the process.
+// Wait waits for the process to exit and returns its exit code, or -1 if it was terminated by a signal. After MaxWait,
+// it fails the test and kills the process.
 func (p *Process) Wait() (code int) {
 	p.t.Helper()
 	select {
@@ -107,7 +107,7 @@ type Server struct {
 	Address string
 }
 
-// StartServer is like StartProcess, and then waits until the process listens at an address.
+// StartServer is like StartProcess, but also waits until the process is listening on address.
 func StartServer(t testing.TB, cmd *exec.Cmd, address string) Server {
 	t.Helper()
 	p := StartProcess(t, cmd)

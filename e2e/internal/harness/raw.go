@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Connect opens a connection to the public listener. It closes when the test ends.
+// Connect opens a connection to the public listener and closes it when the test ends.
 func Connect(t testing.TB, g *Gateway) net.Conn {
 	t.Helper()
 	conn, err := Dial(t, g)
@@ -32,8 +32,8 @@ func Dial(t testing.TB, g *Gateway) (net.Conn, error) {
 	return conn, conn.SetDeadline(time.Now().Add(MaxWait))
 }
 
-// HangUp closes a connection so that the gateway can see that at once. Close alone isn't enough: while another test
-// starts a program, the new process has a copy of the socket, and keeps it open.
+// HangUp closes conn so that the gateway notices immediately. Close alone isn't enough: if another test is starting a
+// program, the forked child holds a copy of the socket and keeps it open.
 func HangUp(conn net.Conn) {
 	_ = conn.(*net.TCPConn).CloseWrite() //nolint:errcheck // a TCP connection, which the gateway may have closed already
 	_ = conn.Close()

@@ -15,10 +15,10 @@ const (
 	RequestIDHeader     = "X-Volcano-Request-Id"
 )
 
-// Request is what a client sends. Its headers replace those the client adds; without values, they
-// remove them.
+// Request is a request for a Client to send. Its headers override the client's defaults, and a header with no values
+// removes the default.
 type Request struct {
-	Method, Path string // the path exactly as in the request line
+	Method, Path string // Path is sent verbatim in the request line
 	Body         string
 	Header       http.Header
 }
@@ -40,7 +40,7 @@ func Renew(key string, token uuid.UUID, ttl int) Request {
 	return Request{http.MethodPatch, "/locks/" + key + "/lease", TTLBody(ttl), TokenHeader(token)}
 }
 
-// Release returns a request with which an owner releases its lock.
+// Release returns a request that releases a lock held with token.
 func Release(key string, token uuid.UUID) Request {
 	return Request{Method: http.MethodDelete, Path: "/locks/" + key + "/lease", Header: TokenHeader(token)}
 }
@@ -53,10 +53,10 @@ func ForceRelease(key string) Request {
 	return Request{Method: http.MethodDelete, Path: "/locks/" + key}
 }
 
-// Get returns a GET request for any path.
+// Get returns a GET request for path.
 func Get(path string) Request { return Request{Method: http.MethodGet, Path: path} }
 
-// With returns the request with other values of a header.
+// With returns a copy of r with the named header set to values.
 func (r Request) With(name string, values ...string) Request {
 	header := http.Header{name: values}
 	for other, values := range r.Header {

@@ -12,8 +12,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// Response is a response of the gateway. Its methods that return nothing, or another response,
-// fail the test if it's not the expected one.
+// Response is a response from the gateway. Methods that return nothing or a Response are assertions, which fail the
+// test on a mismatch.
 type Response struct {
 	t              testing.TB
 	gateway        *Gateway
@@ -28,7 +28,7 @@ func (r Response) String() string {
 	return fmt.Sprintf("%s %s: %d %s", r.Request.Method, r.Request.Path, r.Status, r.Body)
 }
 
-// Want expects a status and an error code, or "" for a success.
+// Want checks the status and error code. Pass an empty code for a successful response.
 func (r Response) Want(status int, code string) Response {
 	r.t.Helper()
 	if err := r.Check(status, code); err != nil {
@@ -61,7 +61,7 @@ func (r Response) Parse(body any) {
 	}
 }
 
-// Number returns the value of a header that must occur once.
+// Number returns the integer value of the named header, which must appear exactly once.
 func (r Response) Number(name string) int {
 	r.t.Helper()
 	n, err := strconv.ParseUint(strings.Join(r.Header.Values(name), ","), 10, 31)
@@ -79,13 +79,13 @@ type Problem struct {
 	Outcome     string    `json:"outcome"`
 }
 
-// Problem returns the error in the body. It's empty for a success.
+// Problem returns the error in the body, or the zero value for a successful response.
 func (r Response) Problem() (p Problem) {
-	_ = json.Unmarshal([]byte(r.Body), &p) // a success has no code
+	_ = json.Unmarshal([]byte(r.Body), &p) // successful responses have no error body
 	return p
 }
 
-// Mentions expects words in the error text.
+// Mentions checks that the error message contains all the given words.
 func (r Response) Mentions(words ...string) Response {
 	r.t.Helper()
 	for _, word := range words {
@@ -105,7 +105,7 @@ type Lease struct {
 // HeldLock describes a lock that's held.
 type HeldLock struct {
 	Lease
-	Key        string    `json:"key"` // only in lists
+	Key        string    `json:"key"` // set only in list responses
 	Holder     string    `json:"holder"`
 	AcquiredAt time.Time `json:"acquired_at"`
 }
@@ -129,7 +129,7 @@ func (r Response) Granted(status int) Lease {
 	return l
 }
 
-// Shows expects a read to return exactly this lease.
+// Shows checks that a read returned exactly the lease l.
 func (r Response) Shows(l Lease) {
 	r.t.Helper()
 	if got := r.Granted(http.StatusOK); got.Token != l.Token || !got.ExpiresAt.Equal(l.ExpiresAt) {
@@ -137,7 +137,7 @@ func (r Response) Shows(l Lease) {
 	}
 }
 
-// Free expects a read to return that the lock is free.
+// Free checks that a read reported the lock as free.
 func (r Response) Free() {
 	r.t.Helper()
 	if r.Want(http.StatusOK, ""); r.Body != `{"held":false}` {
@@ -145,7 +145,7 @@ func (r Response) Free() {
 	}
 }
 
-// Quota is what the headers of a counted response say.
+// Quota holds the values of a response's X-RateLimit headers.
 type Quota struct{ Limit, Remaining, Reset int }
 
 // Quota returns the quota headers, which must be present.
@@ -154,7 +154,7 @@ func (r Response) Quota() Quota {
 	return Quota{r.Number("X-RateLimit-Limit"), r.Number("X-RateLimit-Remaining"), r.Number("X-RateLimit-Reset")}
 }
 
-// Uncounted expects no quota headers.
+// Uncounted checks that the response has no quota headers.
 func (r Response) Uncounted() Response {
 	r.t.Helper()
 	for name := range r.Header {

@@ -13,7 +13,7 @@ import (
 // BoltURL returns the URL of an empty local store.
 func BoltURL(t testing.TB) string { return "bolt://" + filepath.Join(t.TempDir(), "locks.db") }
 
-// StartRedis starts a Redis that writes nothing to disk.
+// StartRedis starts a Redis server that writes nothing to disk.
 func StartRedis(t testing.TB) *redistest.Server { return redistest.Start(t, "--appendonly", "no") }
 
 // EachStore runs a test on a gateway with each kind of store, in parallel.
@@ -26,7 +26,8 @@ func EachStoreURL(t *testing.T, test func(t *testing.T, url string)) {
 	EachStoreKind(t, func(t *testing.T, newStore func(testing.TB) string) { test(t, newStore(t)) })
 }
 
-// EachStoreKind is EachStoreURL for a test that needs several stores of a kind. newStore returns the URL of an empty one.
+// EachStoreKind is like EachStoreURL, for tests that need several stores of the same kind. Each call to newStore
+// returns the URL of a new, empty store.
 func EachStoreKind(t *testing.T, test func(t *testing.T, newStore func(testing.TB) string)) {
 	stores := map[string]func(testing.TB) string{
 		"bolt": BoltURL, "redis": func(t testing.TB) string { return StartRedis(t).URL() },

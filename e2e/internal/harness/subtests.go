@@ -5,14 +5,14 @@ import (
 	"testing"
 )
 
-// Group is a number of subtests that run at the same time.
+// Group is a set of subtests that run concurrently.
 type Group struct {
 	t       *testing.T
 	running sync.WaitGroup
 }
 
-// Together returns a group for subtests that mostly wait. They start at once and count as one test for -parallel.
-// With t.Parallel, each would queue behind all other tests, and then keep a place while it waits.
+// Together returns a group for subtests that spend most of their time waiting. They start immediately and count as one
+// test toward -parallel. With t.Parallel, each would queue behind all other tests and then tie up a slot while idle.
 func Together(t *testing.T) *Group { return &Group{t: t} }
 
 // Run starts a subtest, which must not call t.Parallel.
@@ -20,5 +20,5 @@ func (g *Group) Run(name string, test func(*testing.T)) {
 	g.running.Go(func() { g.t.Run(name, test) })
 }
 
-// Wait has to be called before the test returns.
+// Wait waits for all subtests to finish. It must be called before the test returns.
 func (g *Group) Wait() { g.running.Wait() }

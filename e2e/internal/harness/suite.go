@@ -15,29 +15,29 @@ import (
 	"time"
 )
 
-// MaxWait limits everything that should take moments. It's generous, because only a failing test waits that long.
+// MaxWait is the timeout for operations that should finish quickly. It's generous because only a failing test waits that long.
 const MaxWait = time.Minute
 
 // Share is the fraction of -parallel that a suite may use.
 type Share float64
 
-// Go applies -parallel to each package. These suites run concurrently, so they divide it between them. Otherwise they would
-// start three times as many servers, and miss their deadlines.
+// Go applies -parallel per package. These suites run concurrently, so they split the limit between them. Otherwise they
+// would start three times as many servers and miss their deadlines.
 const (
 	MainShare    Share = 1 - ManualShare - UpgradeShare
 	ManualShare  Share = 0.17
 	UpgradeShare Share = 0.08
 )
 
-// Suite says how the tests of a package run.
+// Suite configures how a package's tests run.
 type Suite struct {
 	Share Share // 0 means all of -parallel
 
-	// Build writes the gateway under test to a path. By default, it's built like the tests, with or without the race detector.
+	// Build builds the gateway under test and writes it to path. The default enables the race detector if the tests use it.
 	Build func(path string) error
 }
 
-// Run builds the gateway, and runs the tests. Call it from TestMain.
+// Run builds the gateway and runs the tests. Call it from TestMain.
 func (s Suite) Run(m *testing.M) {
 	flag.Parse()
 	setParallel(cmp.Or(s.Share, 1))
@@ -63,12 +63,12 @@ func (s Suite) buildAndRun(m *testing.M) error {
 		return err
 	}
 
-	m.Run() // package testing exits with its result when TestMain returns
+	m.Run() // the testing package uses this result as the exit code when TestMain returns
 	return nil
 }
 
-// setParallel reduces -parallel to a share. Without that flag, the total is several tests per processor, because they
-// mostly wait for timeouts and leases.
+// setParallel scales -parallel by share. If the flag isn't set, the total defaults to several tests per CPU, because
+// they mostly wait for timeouts and leases.
 func setParallel(share Share) {
 	const name = "test.parallel"
 	total := max(32, 6*runtime.GOMAXPROCS(0))
@@ -79,11 +79,12 @@ func setParallel(share Share) {
 	})
 
 	own := int(math.Round(float64(total) * float64(share)))
-	_ = flag.Set(name, strconv.Itoa(max(1, own))) // package testing defines it
+	_ = flag.Set(name, strconv.Itoa(max(1, own))) // always defined by the testing package
 }
 
-// unignoreSignals lets the processes that tests start get signals that this one ignores, as it does in the background
-// of a script or under nohup. A signal that has a handler isn't ignored after exec.
+// unignoreSignals keeps child processes from inheriting an ignored SIGINT or SIGHUP, which happens when the tests run
+// under nohup or as a script's background job. Installing a handler is enough, because exec resets handled signals to
+// their defaults.
 func unignoreSignals() {
 	for _, s := range []os.Signal{syscall.SIGINT, syscall.SIGHUP} {
 		if signal.Ignored(s) {

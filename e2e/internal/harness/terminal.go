@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// RunInTerminal runs a command with its stdout and stderr on a pseudo-terminal of this width. The result's Stdout has
-// both, with \n between lines.
+// RunInTerminal runs cmd with stdout and stderr attached to a pseudo-terminal of the given width. The result's Stdout
+// contains both streams, with \n line endings.
 func RunInTerminal(t testing.TB, cmd *exec.Cmd, columns uint16) Result {
 	t.Helper()
 	screen, device := OpenTerminal(t, columns)
@@ -21,7 +21,7 @@ func RunInTerminal(t testing.TB, cmd *exec.Cmd, columns uint16) Result {
 
 	shown := make(chan []byte, 1)
 	go func() {
-		text, _ := io.ReadAll(screen) // a terminal reports the end as an error
+		text, _ := io.ReadAll(screen) // a terminal returns an error instead of EOF
 		shown <- text
 	}()
 

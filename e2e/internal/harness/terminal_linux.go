@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// OpenTerminal opens a pseudo-terminal of this width. A process gets device, and the test reads from screen and types
-// into it. The caller closes both.
+// OpenTerminal opens a pseudo-terminal of the given width. Attach the process to device, and use screen to read its
+// output and send it input. The caller must close both.
 func OpenTerminal(t testing.TB, columns uint16) (screen, device *os.File) {
 	t.Helper()
 	screen, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)

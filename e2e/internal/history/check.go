@@ -11,11 +11,12 @@ import (
 // Kind is a kind of violation.
 type Kind string
 
-// The kinds of violations.
+// Violation kinds.
 const (
 	NotLinearizable Kind = "not linearizable"
-	// RolledBack is a weaker form of NotLinearizable. On a lock with a change of unknown outcome, the acknowledged
-	// changes have a valid order, but the reads or refusals don't. That happens if the store loses that change.
+	// RolledBack is a weaker form of NotLinearizable, for locks where the outcome of a change is unknown. The
+	// acknowledged changes have a valid order, but the reads or refusals don't fit it. This happens if the store
+	// applies the unacknowledged change and then loses it.
 	RolledBack    Kind = "unacknowledged change rolled back"
 	SecondOwner   Kind = "second owner"
 	LeaseLost     Kind = "lease lost"
@@ -23,11 +24,12 @@ const (
 	Applied       Kind = "applied despite not_applied"
 	QuotaExceeded Kind = "quota counted too little"
 	QuotaWasted   Kind = "quota counted too much"
-	// Unchecked isn't a broken promise: the search for an order has timed out. All other checks still cover the lock.
+	// Unchecked means that the linearizability search timed out, not that a guarantee was broken. All other checks
+	// still cover the lock.
 	Unchecked Kind = "too complex to check"
 )
 
-// Violation is a broken promise.
+// Violation describes a broken guarantee.
 type Violation struct {
 	Kind   Kind
 	Key    string // empty for quotas
@@ -39,7 +41,7 @@ func (v Violation) String() string { return fmt.Sprintf("%s: %s: %s", v.Kind, v.
 // reporter records a violation.
 type reporter func(kind Kind, format string, args ...any)
 
-// Check returns all violations. The caller decides which of them a fault may cause.
+// Check returns all violations. The caller decides which are acceptable for a given fault.
 func (h History) Check() (found []Violation) {
 	reporterFor := func(key string) reporter {
 		return func(kind Kind, format string, args ...any) {
@@ -66,11 +68,11 @@ func (h History) byLock() map[string]History {
 	return groupBy(h, func(r Request) string { return r.Key })
 }
 
-// tenure is the time in which an owner was entitled to work: from the response to its grant until
-// its lease expired, or a client asked to end it.
+// tenure is the period during which an owner was entitled to work. It runs from when the owner received the grant until
+// the lease expired or a client asked to release it.
 type tenure struct {
 	grant        Request
-	firstAttempt time.Duration // time of the owner's first attempt to acquire
+	firstAttempt time.Duration // when the owner first tried to acquire the lock
 	until        time.Duration
 }
 
@@ -95,7 +97,7 @@ func tenures(lock History) (all []tenure) {
 	return all
 }
 
-// checkOwners compares each owner of a lock with the earlier ones.
+// checkOwners checks that a lock's owners never overlap and that their fencing tokens increase.
 func checkOwners(lock History, report reporter) {
 	all := tenures(lock)
 	for i, next := range all {
@@ -126,8 +128,8 @@ func checkRenewals(lock History, report reporter) {
 	}
 }
 
-// checkNotApplied looks for leases that came from a request whose response said that it had no effect. For releases,
-// checkLinearizable finds the same mistake.
+// checkNotApplied looks for leases granted or extended by a request that was reported as not applied. checkLinearizable
+// catches the same bug for releases.
 func checkNotApplied(lock History, report reporter) {
 	owners := groupBy(lock.Where(Request.setsExpiry), func(r Request) string { return r.Owner })
 	for _, seen := range lock {
@@ -138,7 +140,7 @@ func checkNotApplied(lock History, report reporter) {
 	}
 }
 
-// origin returns the request that set a lease's expiry. requests are those of the lease's owner.
+// origin returns the request that set l's expiry, given the requests sent by l's owner.
 func origin(l Lease, requests History) (last Request) {
 	for _, r := range requests {
 		if r.Sent > l.Expires-r.TTL+time.Millisecond { // expiries are rounded down

@@ -1,7 +1,7 @@
-// Package history checks what clients saw of a lock service: their requests, the responses, and when
-// each was sent and received. Clients and store must run on one machine, so that they share a clock.
+// Package history checks a lock service against what its clients observed: their requests, the responses, and the
+// timing of both. The clients and the store must run on the same machine so that they share a clock.
 //
-// The checks don't use package lockcore, so that a mistake in its rules isn't repeated here.
+// The checks don't use package lockcore, so they can't inherit its bugs.
 package history
 
 import (
@@ -10,13 +10,13 @@ import (
 	"time"
 )
 
-// Durations of the protocol.
+// Durations defined by the lock protocol.
 const (
-	margin = time.Second // time before the expiry in which the owner can no longer extend its lease
-	grace  = time.Second // time after the expiry until the lock is free
+	margin = time.Second // a lease can't be extended this close to its expiry
+	grace  = time.Second // a lock becomes free this long after its lease expires
 )
 
-// Op is what a client asked for.
+// Op is the operation that a client requested.
 type Op string
 
 // The operations.
@@ -24,9 +24,9 @@ const (
 	Acquire      Op = "acquire"
 	Renew        Op = "renew"
 	Release      Op = "release"
-	ForceRelease Op = "force release" // ends one lease, which If-Match names
+	ForceRelease Op = "force release" // ends the lease identified by If-Match
 	Read         Op = "read"
-	Count        Op = "count" // a request that only counts against the quota, of a project that sends nothing else
+	Count        Op = "count" // only consumes quota; its project sends no other requests
 )
 
 // Outcome is what a client learned about its request.
@@ -35,36 +35,36 @@ type Outcome string
 // The outcomes.
 const (
 	OK         Outcome = "ok"
-	Held       Outcome = "held"        // another owner has the lock
+	Held       Outcome = "held"        // another owner holds the lock
 	Lost       Outcome = "lost"        // the lease isn't the current one, or can't be extended
 	OverQuota  Outcome = "over quota"  // only for Count
-	NotApplied Outcome = "not applied" // the gateway said so, or refused the connection
+	NotApplied Outcome = "not applied" // the gateway reported not_applied or refused the connection
 	Unknown    Outcome = "unknown"     // may take effect at any time after Sent, or never
 )
 
-// Lease is a lease as a response shows it. What the response doesn't show is zero.
+// Lease is a lease as reported in a response. Fields that the response omits are zero.
 type Lease struct {
 	Owner   string
 	Token   int64 // fencing token
 	Expires time.Duration
 }
 
-// Quota is what the headers of a response say about the quota.
+// Quota is the quota state reported in a response's headers.
 type Quota struct{ Window, Used int64 }
 
-// Request is a request with its response. Times count from the start of the history.
+// Request is a request and its response. Times are relative to the start of the history.
 //
-// An owner stands for one lock token. It uses one lock and one TTL, and doesn't acquire again after it has got the
-// lock. It sends one request at a time, except for a release with GivesUp.
+// Each owner corresponds to one lock token. It uses a single lock and TTL, and never acquires again once it has been
+// granted the lock. It sends one request at a time, except for a release with GivesUp set.
 type Request struct {
 	Op      Op
 	Key     string
 	Owner   string        `json:",omitzero"`
 	TTL     time.Duration `json:",omitzero"`
 	IfMatch int64         `json:",omitzero"` // fencing token, for ForceRelease
-	Waits   bool          `json:",omitzero"` // it's an acquire that waits in line
-	GivesUp bool          `json:",omitzero"` // a release that ends a wait: a read has shown that its owner's only acquire is in line
-	Waiting int           `json:",omitzero"` // number of waiters that a read has shown
+	Waits   bool          `json:",omitzero"` // marks an acquire that waits in the queue
+	GivesUp bool          `json:",omitzero"` // marks a release that cancels a wait, sent after a read showed the owner's only acquire queued
+	Waiting int           `json:",omitzero"` // number of waiters reported by a read
 
 	// For an acquire with slots, Key is the granted slot. If none was granted, Key is the same as Pool.
 	Pool  string `json:",omitzero"`
@@ -82,10 +82,10 @@ func (r Request) String() string {
 		r.Owner, r.Op, r.Key, r.Gateway, r.Sent.Seconds(), r.Received.Seconds(), r.Outcome, r.Lease)
 }
 
-// Granted reports whether the request got its owner the lock.
+// Granted reports whether r is a successful acquire.
 func (r Request) Granted() bool { return r.Op == Acquire && r.Outcome == OK }
 
-// Decided reports whether the response came from a decision of the store.
+// Decided reports whether the response reflects a decision by the store.
 func (r Request) Decided() bool { return r.Outcome != NotApplied && r.Outcome != Unknown }
 
 func (r Request) setsExpiry() bool { return r.Op == Acquire || r.Op == Renew }

@@ -8,7 +8,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-const searchTimeout = time.Minute // time limit for one lock
+const searchTimeout = time.Minute // per lock
 
 //nolint:errcheck // porcupine passes on the values that it got
 var model = porcupine.Model{
@@ -35,7 +35,7 @@ func checkLinearizable(lock History, report reporter) {
 		case porcupine.Ok:
 			report(RolledBack, "no order of the requests explains the reads and refusals")
 			return
-		case porcupine.Unknown: // the weaker violation is certain
+		case porcupine.Unknown: // timed out, but RolledBack is already proven
 			report(RolledBack, "no order of the requests explains their responses")
 			result = porcupine.Unknown
 		case porcupine.Illegal:
@@ -51,14 +51,14 @@ func checkLinearizable(lock History, report reporter) {
 	}
 }
 
-// ofGrantedLeases drops force releases of leases that only a read has shown.
+// ofGrantedLeases drops force releases of leases that were only ever seen in reads.
 func ofGrantedLeases(changes History) History {
 	granted := groupBy(changes, func(r Request) int64 { return r.Lease.Token })
 	return changes.Where(func(r Request) bool { return r.Op != ForceRelease || granted[r.IfMatch] != nil })
 }
 
-// operations returns the requests that the model needs. Each request of unknown outcome doubles the search, so such
-// requests are left out if they can't explain any response.
+// operations converts requests to porcupine operations. Each request with an unknown outcome doubles the search space,
+// so those that can't explain any response are omitted.
 func operations(lock History) (all []porcupine.Operation) {
 	seen := groupBy(lock, func(r Request) string { return r.Lease.Owner })
 
@@ -67,7 +67,7 @@ func operations(lock History) (all []porcupine.Operation) {
 		switch {
 		case r.Outcome == NotApplied:
 			continue
-		case r.Outcome == Held && r.Lease == Lease{}: // the lock is kept for a client that waits
+		case r.Outcome == Held && r.Lease == Lease{}: // the lock is reserved for a waiter
 			continue
 		case r.Outcome == Unknown:
 			ownerWasNeverSeen := r.Op != ForceRelease && seen[r.Owner] == nil
@@ -81,11 +81,11 @@ func operations(lock History) (all []porcupine.Operation) {
 	return all
 }
 
-// Draw writes porcupine's picture of one lock as a web page.
+// Draw writes porcupine's HTML visualization of one lock's history to path.
 func (h History) Draw(key, path string) error {
 	all := operations(h.byLock()[key])
 
-	var rows []int64 // end of the last request in each row of the picture
+	var rows []int64 // end time of the last request in each row of the diagram
 	for i, o := range all {
 		row := slices.IndexFunc(rows, func(end int64) bool { return end < o.Call })
 		if row < 0 {

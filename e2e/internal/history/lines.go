@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// nextInLine is the holder of a reservation: a lease of no length that keeps a free lock for a waiter.
+// nextInLine is the holder name of a reservation, a zero-length lease that holds a free lock for a waiter.
 const nextInLine = "next in line"
 
 // LeftBehind is the kind of violation that CheckTurns finds.
@@ -15,25 +15,25 @@ const LeftBehind Kind = "a waiter was left behind"
 
 func (l Lease) isReservation() bool { return l.Owner == nextInLine }
 
-// observeReservation handles a response that shows a reservation. A reservation's expiry is also the time when it was
-// made, so the previous lease must have ended by then. It says nothing about the next lease, because its waiter can
-// take the lock or leave at any time.
+// observeReservation handles a response that shows a reservation. A reservation's expiry equals its creation time, so
+// the previous lease must have ended by then. It doesn't constrain the next lease, because the waiter can take the lock
+// or give up at any time.
 func (s state) observeReservation(r Request) (state, bool) {
 	s = s.expire()
 	return s, s.now <= r.Lease.Expires && r.Sent < r.Lease.Expires+grace
 }
 
-// withoutFreedReservations drops the force releases of reservations, which end no lease.
+// withoutFreedReservations drops force releases of reservations, since they don't end a real lease.
 func withoutFreedReservations(lock History) History {
 	reservations := groupBy(lock.Where(func(r Request) bool { return r.Lease.isReservation() }), func(r Request) int64 { return r.Lease.Token })
 	return lock.Where(func(r Request) bool { return r.Op != ForceRelease || reservations[r.IfMatch] == nil })
 }
 
-// slotKey returns the lock of a slot.
+// slotKey returns the lock key for a slot.
 func slotKey(pool string, slot int) string { return fmt.Sprintf("%s.slot-%d", pool, slot) }
 
-// bySlot replaces each acquire that names no slot with one acquire for each slot that it may have taken. It drops
-// refusals, because they don't say which slot's lease they show.
+// bySlot expands each pool acquire whose slot is unknown into one acquire per slot it might have taken. It drops
+// refused pool acquires, because the response doesn't say which slot the reported lease belongs to.
 func (h History) bySlot() (all History) {
 	for _, r := range h {
 		switch {
@@ -49,7 +49,7 @@ func (h History) bySlot() (all History) {
 	return all
 }
 
-// checkSlots counts the holders of each pool, whichever slots the responses have named.
+// checkSlots checks that no pool has more concurrent holders than slots, regardless of which slots were reported.
 func checkSlots(locks map[string]History, reporterFor func(key string) reporter) {
 	pools := map[string][]tenure{}
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
@@ -75,7 +75,7 @@ func checkSlots(locks map[string]History, reporterFor func(key string) reporter)
 	}
 }
 
-// CheckTurns returns the waiters that have waited for their lock for longer than limit after the fault.
+// CheckTurns returns a violation for each waiter that waited longer than limit after the fault ended.
 func (h History) CheckTurns(t Timeline, limit time.Duration) (found []Violation) {
 	waiters := groupBy(h.Where(func(r Request) bool { return r.Waits }), func(r Request) string { return r.Owner })
 	for _, owner := range slices.Sorted(maps.Keys(waiters)) {

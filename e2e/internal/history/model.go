@@ -10,14 +10,14 @@ const forever = 1000 * time.Hour
 
 // state is what the responses so far prove about one lock.
 //
-// Its expiry is a lower bound. A gateway repeats a renewal whose reply was lost, so a lease can be
-// extended without any client seeing it.
+// The expiry is a lower bound. A gateway retries a renewal if the store's reply is lost, so a lease can be extended
+// without any client seeing it.
 type state struct {
-	Lease               // zero if the lock is free; after an acquire of unknown outcome, only Owner is set
-	now   time.Duration // the store's clock has reached at least this time
+	Lease               // zero if the lock is free; only Owner is set after an acquire with an unknown outcome
+	now   time.Duration // lower bound on the store's clock
 }
 
-// step returns the state after a request, and whether its response is possible in s.
+// step returns the state after r and reports whether r's response is possible in state s.
 func (s state) step(r Request) (state, bool) {
 	if r.Outcome == Unknown {
 		return s.assume(r), true
@@ -26,8 +26,8 @@ func (s state) step(r Request) (state, bool) {
 	return next, possible && next.now <= r.Received
 }
 
-// assume applies a request of unknown outcome as if it took effect. If it didn't, the search can put it at the end of
-// the history, where it changes nothing.
+// assume applies a request with an unknown outcome as if it took effect. If it didn't, the search can move it to the
+// end of the history, where it affects nothing.
 func (s state) assume(r Request) state {
 	switch {
 	case r.Op == Acquire:
@@ -84,7 +84,7 @@ func (s state) extend(r Request) (state, bool) {
 	return s, s.now <= r.Lease.Expires-r.TTL
 }
 
-// expire lets time pass until the lock is free.
+// expire advances the clock until the lock is free.
 func (s state) expire() state {
 	if s.Expires == 0 {
 		return state{now: s.now}
@@ -97,7 +97,7 @@ func (s state) matches(l Lease) bool {
 	return l.Owner == s.Owner && l.Expires >= s.Expires && (l.Token == s.Token || l.Token == 0 || s.Token == 0)
 }
 
-// isTarget reports whether a request is about the current lease.
+// isTarget reports whether r targets the current lease.
 func (s state) isTarget(r Request) bool {
 	if r.Op == ForceRelease {
 		return r.IfMatch == s.Token

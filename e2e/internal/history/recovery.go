@@ -13,15 +13,15 @@ const (
 	PauseTooLong  Kind = "pause lasts too long"
 )
 
-// Timeline is what happened besides the requests.
+// Timeline describes the timing of a fault and the recovery from it.
 type Timeline struct {
-	Stopped      map[int]time.Duration // time of each gateway's last stop, if it had one
-	Healed       time.Duration         // time from which the store could serve again
-	LongestPause time.Duration         // time after Healed within which every gateway has to grant a lock
+	Stopped      map[int]time.Duration // when each gateway last stopped, if it did
+	Healed       time.Duration         // when the store became available again
+	LongestPause time.Duration         // every gateway must grant a lock within this long after Healed
 }
 
-// CheckRecovery returns the ways in which a recovery has left things worse than the fault did. Clients have to
-// ask every gateway for a free lock after the fault.
+// CheckRecovery returns violations caused by the recovery from a fault: undone releases and excessive pauses. After the
+// fault, clients must try to acquire a free lock through every gateway.
 func (h History) CheckRecovery(t Timeline) (found []Violation) {
 	locks := h.byLock()
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
@@ -40,7 +40,7 @@ func (h History) CheckRecovery(t Timeline) (found []Violation) {
 	return found
 }
 
-// undoneRelease describes a request that saw a lease after its release, if there is one.
+// undoneRelease describes a request that saw a lease after it was released, or returns "" if none did.
 func undoneRelease(lock History, t Timeline) string {
 	for _, grant := range lock.Where(Request.Granted) {
 		release, certain := releaseOf(grant, lock)
@@ -48,7 +48,7 @@ func undoneRelease(lock History, t Timeline) string {
 			continue
 		}
 
-		// An acquire of unknown outcome may give the same owner another lease at any time.
+		// An acquire with an unknown outcome may give the same owner another lease at any time.
 		mayHaveAnother := slices.ContainsFunc(lock, func(r Request) bool { return r.Op == Acquire && r.Owner == grant.Owner && r.Outcome == Unknown })
 		for _, seen := range lock {
 			hasItsOwner := seen.Lease.Token == 0 && seen.Lease.Owner == grant.Owner && !mayHaveAnother
@@ -60,8 +60,8 @@ func undoneRelease(lock History, t Timeline) string {
 	return ""
 }
 
-// releaseOf returns the request that ended a lease, if that's certain. Releasing a free lock succeeds too, but
-// tells the gateway nothing about the lease.
+// releaseOf returns the request that ended a lease and reports whether it definitely did. A successful response isn't
+// proof, because releasing a free lock also succeeds but tells the gateway nothing about the lease.
 func releaseOf(grant Request, lock History) (release Request, certain bool) {
 	tries := lock.Where(func(r Request) bool {
 		byOwner := r.Op == Release && r.Owner == grant.Owner

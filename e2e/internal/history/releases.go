@@ -9,8 +9,8 @@ import (
 // StillTaken is the kind of violation that CheckReleases finds.
 const StillTaken Kind = "taken although its release was confirmed"
 
-// CheckReleases returns the locks that an owner still has, or gets, after it was told that its release had been decided.
-// Unlike CheckRecovery, it covers repeated releases and those of waiters, which a store that loses data may forget.
+// CheckReleases returns a violation for each lock that an owner keeps or is granted after its release was confirmed.
+// Unlike CheckRecovery, it covers retried releases and releases by waiters, which a store may forget if it loses data.
 func (h History) CheckReleases() (found []Violation) {
 	locks := h.byLock()
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
@@ -21,7 +21,8 @@ func (h History) CheckReleases() (found []Violation) {
 	return found
 }
 
-// takenAfterRelease describes a request that saw the lease of an owner that had released the lock, if there is one.
+// takenAfterRelease describes a request that saw the lock held by an owner that had already released it, or returns ""
+// if none did.
 func takenAfterRelease(lock History) string {
 	byOwner := groupBy(lock, func(r Request) string { return r.Owner })
 	byHolder := groupBy(lock, func(r Request) string { return r.Lease.Owner })
@@ -39,10 +40,10 @@ func takenAfterRelease(lock History) string {
 	return ""
 }
 
-// isFinal reports whether a request is a confirmed release that none of its owner's acquires can follow.
+// isFinal reports whether release is a confirmed release and no acquire by the same owner can take effect after it.
 func isFinal(release Request, ofOwner History) bool {
 	if release.GivesUp {
-		return release.Decided() // it ends the wait even if another owner has the lock
+		return release.Decided() // cancels the wait even if another owner holds the lock
 	}
 
 	mayFollow := func(r Request) bool {

@@ -6,25 +6,25 @@ import (
 	"time"
 )
 
-// Upgrade is a confirmed change of one customer's plan. The manager counts them, and puts the number into the change.
+// Upgrade is a confirmed change to one customer's plan. The manager numbers the upgrades and includes the number in each change.
 type Upgrade struct {
 	Number    int
 	Plan      string
 	Confirmed time.Duration
 }
 
-// Reading is what the list of changes or the bill has said about that customer.
+// Reading is what the change list or the bill reported about the upgraded customer.
 type Reading struct {
 	Source         string
 	At             Process
 	Sent, Received time.Duration
 
-	Failed bool   // true if the response was an error, or said that it's incomplete
-	Number int    // number of the newest upgrade that it shows
-	Plan   string // the plan that it shows with that number
+	Failed bool   // true if the response was an error or was marked incomplete
+	Number int    // number of the latest upgrade shown
+	Plan   string // plan shown for that upgrade
 }
 
-// checkReadings returns the readings that were wrong without saying so, and those that had no reason to fail.
+// checkReadings returns a violation for each reading that was silently wrong or that failed without cause.
 func (h History) checkReadings() (found []Violation) {
 	for _, reading := range h.Readings {
 		if kind, detail := h.checkReading(reading); kind != "" {
@@ -53,7 +53,8 @@ func (h History) checkReading(r Reading) (kind Kind, detail string) {
 	}
 	missing := h.Upgrades[i]
 
-	// An upgrade may take as long as a revocation. After that, a notice is an excuse only if changes are really lost.
+	// An upgrade gets as long to propagate as a revocation. After that, a notice excuses a stale reading only if
+	// changes were actually lost.
 	pass := Pass{Ending: Ending{Confirmed: missing.Confirmed}, At: r.At, Sent: r.Sent, Received: r.Received}
 	if !h.IsLate(pass) || (h.HasLoss && h.isNoticed(pass)) {
 		return "", ""

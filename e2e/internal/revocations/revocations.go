@@ -1,6 +1,7 @@
-// Package revocations judges the registry's promise by what clients saw: a confirmed revocation, suspension or removal
-// holds at every gateway within ten seconds, or else gateway status fails. The list of changes and the bill are up to date
-// by then too, or say that they aren't. It knows nothing about receipts or servers.
+// Package revocations checks the registry's guarantee against what clients observed. A confirmed revocation, suspension
+// or removal must take effect on every gateway within ten seconds, or else `gateway status` must fail. By the same
+// deadline, the change list and the bill must be up to date or report that they aren't. The checker knows nothing about
+// receipts or servers.
 package revocations
 
 import (
@@ -13,61 +14,61 @@ import (
 // Lacks is the title of the notice about lost changes.
 const Lacks = "The registry lacks confirmed changes"
 
-// History is what the clients of one fault saw. All times count from its start.
+// History is what clients observed during one fault. All times are relative to its start.
 type History struct {
 	Passes   []Pass
 	Looks    []Look
 	Refusals []Refusal
-	Upgrades []Upgrade // the oldest first
+	Upgrades []Upgrade // oldest first
 	Readings []Reading
 
-	Limit    time.Duration // time that an ending may take to reach a gateway
-	HasLoss  bool          // true if the fault hides confirmed changes from a gateway for longer than a moment
-	Repaired time.Duration // time from which no ended key may pass, and no notice may be left
-	Readable time.Duration // time from which no reading may fail; 0 if the fault lets them
+	Limit    time.Duration // how long an Ending may take to reach a gateway
+	HasLoss  bool          // true if the fault hides confirmed changes from a gateway more than briefly
+	Repaired time.Duration // from this time on, disabled keys must be refused and all notices cleared
+	Readable time.Duration // from this time on, readings must succeed; 0 if the fault excuses failures
 }
 
 // Ending is a confirmed revocation, suspension or removal.
 type Ending struct {
 	What      string
-	Gateway   int // the gateway that has confirmed it
+	Gateway   int // the gateway that confirmed it
 	Confirmed time.Duration
 }
 
 // Process is one run of a gateway.
 type Process struct {
 	Gateway int
-	Name    string // the name that notices use
+	Name    string // name used in notices
 	Started time.Duration
 }
 
-// Pass is a request that was served, although its key had been ended.
+// Pass is a request that was served even though an Ending had disabled its key.
 type Pass struct {
 	Ending
 	At             Process
 	Sent, Received time.Duration
 }
 
-// Look is one result of a gateway's status.
+// Look is the result of one status check on a gateway.
 type Look struct {
 	Gateway        int
 	Sent, Received time.Duration
-	Unanswered     bool     // true if no response came, which fails gateway status too
+	Unanswered     bool     // true if there was no response, which also makes `gateway status` fail
 	Critical       []string // title and text of each critical notice
 }
 
-// Refusal is a renewal that told a holder that it has lost its lock, although its key wasn't ended.
+// Refusal is a renewal that was refused, costing the holder its lock, even though the holder's key was still valid.
 type Refusal struct {
 	Gateway int
 	Status  int
-	Issued  time.Duration // time at which the holder's key was issued
+	Issued  time.Duration // when the holder's key was issued
 	Sent    time.Duration
 }
 
 // Kind is a kind of violation.
 type Kind string
 
-// The kinds.
+// Violation kinds.
 const (
 	Unnoticed  Kind = "an ended key passed, and status didn't fail"
 	FalseAlarm Kind = "status says that changes are lost, although none is"
@@ -77,7 +78,7 @@ const (
 	Unreadable Kind = "the list of changes or the bill failed, although the primary can be read"
 )
 
-// Violation is a breach of the promise.
+// Violation describes a broken guarantee.
 type Violation struct {
 	Kind    Kind
 	Detail  string
@@ -88,7 +89,7 @@ type Violation struct {
 
 func (v Violation) String() string { return string(v.Kind) + ": " + v.Detail }
 
-// Check returns all violations. The caller excuses those that the guarantees admit.
+// Check returns all violations. The caller filters out those that the documented guarantees allow.
 func (h History) Check() (found []Violation) {
 	for _, pass := range h.Passes {
 		detail := fmt.Sprintf("%s was confirmed at %v, but gateway %d served its key at %v", pass.What, pass.Confirmed, pass.At.Gateway, pass.Sent)
@@ -117,11 +118,13 @@ func (h History) Check() (found []Violation) {
 	return append(found, h.checkReadings()...)
 }
 
-// IsLate reports whether the gateway has had time to learn of the ending. One that has just started gets that time too.
+// IsLate reports whether p was sent after the gateway should have learned of the Ending. A newly started gateway gets
+// the full Limit from its start time.
 func (h History) IsLate(p Pass) bool { return p.Sent > max(p.Confirmed, p.At.Started)+h.Limit }
 
-// isNoticed reports whether status failed around the time of a pass: at its gateway, or with a notice that names it. Of
-// each gateway, the last look before the request counts, the first one after it, and those in between.
+// isNoticed reports whether a status check failed around the time of p, either on p's gateway or with a notice that
+// names it. For each gateway, it considers the last check before the request, the first one after it, and any in
+// between.
 func (h History) isNoticed(p Pass) bool {
 	before := map[int]Look{}
 	after := map[int]Look{}
@@ -151,10 +154,10 @@ func (h History) isNoticed(p Pass) bool {
 
 func (l Look) fails() bool { return l.Unanswered || len(l.Critical) > 0 }
 
-// Warns reports whether the look warns about a gateway.
+// Warns reports whether l is a failed status check on p's gateway or has a critical notice that names p.
 func (l Look) Warns(p Process) bool { return (l.Gateway == p.Gateway && l.fails()) || l.Says(p.Name) }
 
-// Says reports whether one critical notice has all these texts.
+// Says reports whether any single critical notice contains all the given strings.
 func (l Look) Says(texts ...string) bool {
 	return slices.ContainsFunc(l.Critical, func(notice string) bool {
 		return !slices.ContainsFunc(texts, func(text string) bool { return !strings.Contains(notice, text) })

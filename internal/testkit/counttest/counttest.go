@@ -1,4 +1,4 @@
-// Package counttest keeps the counts of a charge's list of limits, for fake stores and models.
+// Package counttest tracks the counters for a charge's limits, for use in fake stores and models.
 package counttest
 
 import (
@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Counts has the counts of one project, in all windows so far.
+// Counts holds one project's counters for every window so far.
 type Counts map[key]int64
 
 type key struct {
@@ -19,7 +19,8 @@ type key struct {
 	end    int64
 }
 
-// Take is ratelimit.TakeCaller with these counts. space is how many new counts of callers a period takes in this call.
+// Take calls ratelimit.TakeCaller with these counters and updates them. space is the number of new per-caller counters
+// that each period has capacity for in this call.
 func (c Counts) Take(w ratelimit.Windows, charge ratelimit.Charge, space int64, now time.Time) (ratelimit.Windows, ratelimit.Result) {
 	var keys []key
 	var counts, spaces []int64

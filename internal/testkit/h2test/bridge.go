@@ -18,22 +18,22 @@ func Transport(t testing.TB) *http.Transport {
 	return transport
 }
 
-// Bridge starts a server that takes HTTP/1.1 requests, and sends them to an address over HTTP/2, with as few changes as it can.
-// It returns its own address. So a test that is written for HTTP/1.1 can run over HTTP/2 too.
+// Bridge starts a proxy that forwards HTTP/1.1 requests to address over HTTP/2 with minimal changes, and returns the
+// proxy's address. It lets tests written for HTTP/1.1 run over HTTP/2 too.
 func Bridge(t testing.TB, address string) string {
 	proxy := &httputil.ReverseProxy{
 		Transport: Transport(t), FlushInterval: -1, ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug),
 		ErrorHandler: func(http.ResponseWriter, *http.Request, error) { panic(http.ErrAbortHandler) },
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.Out.URL = &url.URL{Scheme: "http", Host: address, Opaque: r.In.RequestURI}
-			if strings.HasPrefix(r.In.RequestURI, "//") { // Go would put a scheme before an opaque URL that begins with two slashes
+			if strings.HasPrefix(r.In.RequestURI, "//") { // Go would prepend the scheme to an opaque URL that starts with two slashes
 				r.Out.URL = r.In.URL.ResolveReference(&url.URL{})
 				r.Out.URL.Scheme = "http"
 				r.Out.URL.Host = address
 			}
 
 			for name, values := range r.In.Header {
-				if strings.Contains(name, "Forwarded") { // ReverseProxy has removed these
+				if strings.Contains(name, "Forwarded") { // ReverseProxy strips these
 					r.Out.Header[name] = values
 				}
 			}
@@ -42,7 +42,7 @@ func Bridge(t testing.TB, address string) string {
 
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_ = http.NewResponseController(w).EnableFullDuplex() // can't fail for HTTP/1.1
-		w.Header()["Content-Type"] = nil                     // keeps the server from guessing one
+		w.Header()["Content-Type"] = nil                     // disable content sniffing
 		proxy.ServeHTTP(w, r)
 	}))
 	t.Cleanup(func() {

@@ -1,4 +1,4 @@
-// Package h2test is an HTTP/2 client that sends frames as a test tells it to, even those that a real client wouldn't.
+// Package h2test provides an HTTP/2 client that lets tests send individual frames, including ones a real client wouldn't.
 package h2test
 
 import (
@@ -22,10 +22,11 @@ const (
 	maxWindow = 1 << 30
 )
 
-// NoWindow is the setting of a client that reads no response body.
+// NoWindow sets the initial flow-control window to zero, simulating a client that doesn't read response bodies.
 var NoWindow = http2.Setting{ID: http2.SettingInitialWindowSize}
 
-// Client is one connection. One goroutine at a time may send. It ignores the server's flow control, and failed writes.
+// Client is a single HTTP/2 connection. Only one goroutine may send at a time. It ignores write errors and the server's
+// flow control.
 type Client struct {
 	net.Conn
 
@@ -49,23 +50,23 @@ type State struct {
 	HasGoAway bool
 	IsClosed  bool
 
-	LastStreams []uint32 // the stream id in each GOAWAY
+	LastStreams []uint32 // last stream ID from each GOAWAY frame
 
 	pongs int
 }
 
-// Response is what has arrived on a stream.
+// Response holds the data received on a stream so far.
 type Response struct {
-	Interim         []int // the statuses before the final one
+	Interim         []int // 1xx statuses received before the final one
 	Status          int
 	Header, Trailer http.Header
 	Body            string
 	IsComplete      bool
 	IsReset         bool // true if the stream was reset before the end of the response
-	IsCutOff        bool // true if it was reset afterwards, which ends the request body
+	IsCutOff        bool // true if the stream was reset after the response, cutting off the request body
 }
 
-// New begins HTTP/2 on conn, and closes that when the test ends.
+// New starts an HTTP/2 session on conn and closes conn when the test ends.
 func New(t testing.TB, conn net.Conn, settings ...http2.Setting) *Client {
 	c := &Client{Conn: conn, t: t, nextID: 1, framer: http2.NewFramer(conn, conn), changed: make(chan struct{}, 1)}
 	c.state = State{Settings: map[http2.SettingID]uint32{}, Responses: map[uint32]*Response{}}
@@ -86,17 +87,17 @@ func New(t testing.TB, conn net.Conn, settings ...http2.Setting) *Client {
 	return c
 }
 
-// Head returns the fields of a request, as names and values in turn.
+// Head returns a request's header fields as alternating names and values.
 func Head(method, path string, headers ...string) []string {
 	return append([]string{":method", method, ":scheme", "http", ":authority", "api.example", ":path", path}, headers...)
 }
 
-// Get sends a whole GET request, and returns its stream.
+// Get sends a complete GET request and returns its stream ID.
 func (c *Client) Get(path string, headers ...string) uint32 {
 	return c.Open(Head(http.MethodGet, path, headers...), true)
 }
 
-// Post sends the head of a POST request, and returns its stream. A negative length is left out.
+// Post sends the headers of a POST request and returns its stream ID. If length is negative, Content-Length is omitted.
 func (c *Client) Post(path string, length int, headers ...string) uint32 {
 	if length >= 0 {
 		headers = append(headers, "content-length", strconv.Itoa(length))
@@ -104,7 +105,7 @@ func (c *Client) Post(path string, length int, headers ...string) uint32 {
 	return c.Open(Head(http.MethodPost, path, headers...), false)
 }
 
-// Open opens a stream with these fields, and returns it.
+// Open opens a stream with the given header fields and returns its ID.
 func (c *Client) Open(fields []string, isLast bool) uint32 {
 	id := c.nextID
 	c.nextID += 2
@@ -134,7 +135,7 @@ func (c *Client) SendFields(id uint32, fields []string, isLast bool) {
 	}
 }
 
-// Send sends a part of a body.
+// Send sends part of a request body.
 func (c *Client) Send(id uint32, data string, isLast bool) {
 	c.sending.Lock()
 	defer c.sending.Unlock()
@@ -151,15 +152,15 @@ func (c *Client) Reset(id uint32) {
 	_ = c.framer.WriteRSTStream(id, http2.ErrCodeCancel)
 }
 
-// AddWindow lets the server send more of a response.
+// AddWindow increases a stream's flow-control window so that the server can send more of the response.
 func (c *Client) AddWindow(id, bytes uint32) {
 	c.sending.Lock()
 	defer c.sending.Unlock()
 	_ = c.framer.WriteWindowUpdate(id, bytes)
 }
 
-// Sync waits until the server has read all frames that were sent, or has closed the connection. It returns whether GOAWAY
-// has arrived by then.
+// Sync waits until the server has read every frame sent so far or has closed the connection. It reports whether a
+// GOAWAY frame arrived by then.
 func (c *Client) Sync() (hasGoAway bool) {
 	c.t.Helper()
 	before := 0
@@ -176,13 +177,13 @@ func (c *Client) Sync() (hasGoAway bool) {
 	return hasGoAway
 }
 
-// Await waits until a stream or the connection has ended, and returns the response.
+// Await waits for the stream or the connection to end and returns the response.
 func (c *Client) Await(id uint32) Response {
 	c.t.Helper()
 	return c.AwaitPart(id, func(Response) bool { return false })
 }
 
-// AwaitPart is Await, but also returns as soon as the response so far is enough.
+// AwaitPart is like Await, but returns early once the partial response satisfies isEnough.
 func (c *Client) AwaitPart(id uint32, isEnough func(Response) bool) (r Response) {
 	c.t.Helper()
 	c.Until("stream "+strconv.Itoa(int(id))+" gets its response", func(s State) bool {
@@ -192,7 +193,7 @@ func (c *Client) AwaitPart(id uint32, isEnough func(Response) bool) (r Response)
 	return r
 }
 
-// Until waits until a condition holds. The condition must not keep the state.
+// Until waits until holds returns true. The function must not retain the State.
 func (c *Client) Until(what string, holds func(State) bool) {
 	c.t.Helper()
 	for timeout := time.After(maxWait); ; {

@@ -5,13 +5,13 @@ import (
 	"testing"
 )
 
-// NewStalled is New for a client that reads nothing, like a frozen process. Its flow control allows any response, so a long one
-// stalls the whole connection, and not only its own stream.
+// NewStalled is like New, but the client never reads, like a frozen process. Its flow-control window fits any response,
+// so a large response stalls the whole connection rather than just one stream.
 func NewStalled(t testing.TB, conn net.Conn) *Client {
 	return New(t, unreadConn{conn, t.Context().Done()})
 }
 
-// unreadConn is a connection whose reads wait until the test has ended.
+// unreadConn is a connection whose reads block until the test ends.
 type unreadConn struct {
 	net.Conn
 	testEnded <-chan struct{}

@@ -24,7 +24,7 @@ pool_mode = transaction
 server_round_robin = 1
 `
 
-// StartPgBouncer starts PgBouncer in transaction mode, and returns the URL for the gateway.
+// StartPgBouncer starts PgBouncer in transaction mode and returns the URL that the gateway should connect to.
 func (d Database) StartPgBouncer(t testing.TB) (url string) {
 	t.Helper()
 	dir := tempDir(t)

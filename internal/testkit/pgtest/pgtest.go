@@ -1,7 +1,7 @@
 //go:build unix
 
-// Package pgtest starts PostgreSQL servers, standbys and PgBouncer for tests. Each has its own port and data, and
-// ends with its test. `make setup` installs the programs; to test another version, put it first in PATH.
+// Package pgtest starts PostgreSQL servers, standbys and PgBouncer for tests. Each gets its own port and data and is
+// stopped when its test ends. `make setup` installs the programs; to test another version, put it first in PATH.
 package pgtest
 
 import (
@@ -21,19 +21,19 @@ import (
 // Password is the password of the user "gateway", who owns the databases and isn't a superuser.
 const Password = "password-for-tests"
 
-// defaults make a server cheap. Without fsync, data survives a killed process, but not a power cut.
+// defaults keep a server lightweight. Without fsync, data survives a killed process but not a power failure.
 var defaults = []string{
 	"listen_addresses=127.0.0.1", "unix_socket_directories=", "fsync=off", "shared_buffers=16MB",
 	"wal_keep_size=256MB", "wal_retrieve_retry_interval=100ms",
 }
 
-// Database is a database of a server.
+// Database identifies a database on a server.
 type Database struct {
-	Addr string // host:port, the same across restarts
+	Addr string // host:port, stable across restarts
 	Name string
 }
 
-// Server is a PostgreSQL server, and its first database.
+// Server is a PostgreSQL server and its default database.
 type Server struct {
 	Database
 
@@ -59,7 +59,7 @@ func newServer(t testing.TB, settings []string) *Server {
 	return s
 }
 
-// Restart starts the server again with its data, after killing it if necessary.
+// Restart kills the server if it's running, then starts it again with the same data.
 func (s *Server) Restart(t testing.TB) {
 	t.Helper()
 	s.Kill()
@@ -72,8 +72,8 @@ func (s *Server) Restart(t testing.TB) {
 	s.process = launch(t, command(t, "postgres", args...), "is ready to accept")
 }
 
-// Kill kills all sessions and background processes with SIGKILL, so clients get no notice. The main process gets
-// SIGQUIT instead, so that it can remove its shared memory.
+// Kill sends SIGKILL to all sessions and background processes, so clients get no warning. The main process gets SIGQUIT
+// instead so that it can clean up its shared memory.
 func (s *Server) Kill() {
 	if s.process == nil {
 		return
@@ -91,7 +91,7 @@ func (s *Server) Kill() {
 func (s *Server) Signal(t testing.TB, signal syscall.Signal) {
 	t.Helper()
 	must(t, s.process.Signal(signal))
-	testkit.AwaitFreeze(t, s.PID(), signal) // until then, it can start another child
+	testkit.AwaitFreeze(t, s.PID(), signal) // it can still fork children until it's frozen
 
 	for _, child := range s.process.signalChildren(signal) {
 		testkit.AwaitFreeze(t, child, signal)
@@ -101,7 +101,7 @@ func (s *Server) Signal(t testing.TB, signal syscall.Signal) {
 // PID returns the id of the main process.
 func (s *Server) PID() int { return s.process.Pid }
 
-// NewDatabase adds an empty database. That's cheaper than another server.
+// NewDatabase creates an empty database, which is cheaper than starting another server.
 func (s *Server) NewDatabase(t testing.TB) Database {
 	t.Helper()
 	name := "test_" + strings.ToLower(rand.Text())
@@ -109,22 +109,22 @@ func (s *Server) NewDatabase(t testing.TB) Database {
 	return Database{Addr: s.Addr, Name: name}
 }
 
-// URL returns the URL for the gateway.
+// URL returns the URL that the gateway should connect to.
 func (d Database) URL() string { return d.URLAt(d.Addr) }
 
-// URLAt returns the URL with other addresses: that of a proxy, or those of a primary and its standbys.
+// URLAt is like URL, but points at the given addresses, such as a proxy or a primary and its standbys.
 func (d Database) URLAt(addrs ...string) string {
 	return "postgres://gateway:" + Password + "@" + strings.Join(addrs, ",") + "/" + d.Name + "?sslmode=disable"
 }
 
-// adminURL is for the superuser, whose commits don't wait for a standby. Its statements don't fail on a gateway's
-// concurrent update, even if the server's default isolation is serializable.
+// adminURL returns the superuser's URL. Its commits don't wait for a standby. It also forces read committed isolation,
+// so a gateway's concurrent update can't fail a statement even if the server defaults to serializable.
 func (d Database) adminURL() string {
 	const options = `-csynchronous_commit%3Dlocal%20-cdefault_transaction_isolation%3Dread%5C%20committed`
 	return "postgres://postgres@" + d.Addr + "/" + d.Name + "?sslmode=disable&options=" + options
 }
 
-// Connect connects as the superuser, until the test ends.
+// Connect opens a superuser connection that is closed when the test ends.
 func (d Database) Connect(t testing.TB) *pgx.Conn {
 	t.Helper()
 	conn, err := pgx.Connect(t.Context(), d.adminURL())
@@ -142,7 +142,7 @@ func (d Database) Exec(t testing.TB, sql string) {
 	must(t, conn.Close(t.Context()))
 }
 
-// Until waits until a query of the superuser returns a row.
+// Until runs query as the superuser until it returns a row.
 func (d Database) Until(t testing.TB, query string) {
 	t.Helper()
 	conn := d.Connect(t)

@@ -12,7 +12,7 @@ import (
 // standbyName is the application_name of every standby.
 const standbyName = "standby"
 
-// StartStandby starts a standby of a primary. From then on, the primary's commits wait for one of its standbys.
+// StartStandby starts a standby for the primary s. From then on, commits on s wait for one of its standbys.
 func (s *Server) StartStandby(t testing.TB) *Server {
 	t.Helper()
 	standby := newServer(t, s.settings)
@@ -26,7 +26,7 @@ func (s *Server) StartStandby(t testing.TB) *Server {
 	return standby
 }
 
-// Promote turns a standby into a primary. Its commits wait for no standby until StartStandby adds one.
+// Promote turns a standby into a primary. Its commits don't wait for a standby until StartStandby adds one.
 func (s *Server) Promote(t testing.TB) {
 	t.Helper()
 	s.WaitForStandby(t, false)
@@ -34,7 +34,7 @@ func (s *Server) Promote(t testing.TB) {
 	s.Until(t, "SELECT WHERE NOT pg_is_in_recovery()")
 }
 
-// WaitForStandby sets whether commits wait for a standby, even if there is none.
+// WaitForStandby sets whether commits wait for a standby. If enabled, they wait even when no standby exists.
 func (s *Server) WaitForStandby(t testing.TB, wait bool) {
 	t.Helper()
 	names := ""
@@ -50,7 +50,7 @@ func (s *Server) SetStandbyNames(t testing.TB, names string) {
 	s.Exec(t, "ALTER SYSTEM SET synchronous_standby_names = '"+names+"'")
 	s.Exec(t, "SELECT pg_reload_conf()")
 	s.Until(t, "SELECT WHERE current_setting('synchronous_standby_names') = '"+names+"'")
-	s.Exec(t, "CHECKPOINT") // the checkpointer puts the setting into effect, and this makes it do so now
+	s.Exec(t, "CHECKPOINT") // force the checkpointer, which applies this setting, to pick it up now
 }
 
 // StartBackup starts pg_receivewal, which confirms commits like a standby, but can't be promoted.

@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// Fields returns a table of the members in a struct's JSON. file is the path of its source from the repository's root.
-// A member's meaning is the comment after its field, or else the first paragraph of the comment above it.
+// Fields returns a table of a struct's JSON fields. file is the struct's source file, relative to the repository root.
+// Each description comes from the field's trailing comment, or else from the first paragraph of its doc comment.
 func Fields(t *testing.T, file, structName string) string {
 	t.Helper()
 	rows := [][]string{{"Field", "Meaning"}}

@@ -1,11 +1,11 @@
-// Package refpage keeps the generated parts of the pages in docs/reference/ current.
+// Package refpage keeps the generated parts of the pages in docs/reference/ up to date.
 //
-// A page has its introduction and other prose by hand, and each generated part between two comments:
+// A page's introduction and other prose are edited directly. Each generated part sits between two comments:
 //
 //	<!-- generated: NAME -->
 //	<!-- end -->
 //
-// A test named TestReference_… makes the parts from the code, and calls [Check]. With -update, that writes them.
+// A test named TestReference_… generates the parts from the code and calls [Check]. With -update, Check writes them to the page.
 package refpage
 
 import (
@@ -23,7 +23,7 @@ var update = flag.Bool("update", false, "write the generated parts of the pages 
 
 var generatedPart = regexp.MustCompile(`(?s)<!-- generated: ([^\n]+) -->\n.*?<!-- end -->`)
 
-// Check fails the test unless a page in docs/reference/ has exactly these generated parts, by their names.
+// Check fails the test unless the generated parts of a page in docs/reference/ exactly match parts, which is keyed by name.
 func Check(t *testing.T, page string, parts map[string]string) {
 	t.Helper()
 	path := filepath.Join(Root(t), "docs", "reference", page)
@@ -47,7 +47,7 @@ func Check(t *testing.T, page string, parts map[string]string) {
 	}
 }
 
-// withParts returns a page with new content in its generated parts.
+// withParts returns page with its generated parts replaced.
 func withParts(page string, parts map[string]string) (string, error) {
 	var found []string
 	page = generatedPart.ReplaceAllStringFunc(page, func(old string) string {
@@ -80,7 +80,7 @@ func firstDifference(got, want string) string {
 	return fmt.Sprintf("line %d is\n%s\nwant\n%s", i+1, gotLines[i], wantLines[i])
 }
 
-// Root returns the repository's folder.
+// Root returns the repository's root directory.
 func Root(t *testing.T) string {
 	t.Helper()
 	folder, err := os.Getwd()

@@ -1,5 +1,5 @@
-// Package relay makes a local server look like a hosted one: far away, behind a name that moves, or hiding its memory
-// limit.
+// Package relay provides TCP proxies that make a local server behave like a hosted one. They add latency, simulate DNS
+// changes, or hide the server's memory limit.
 package relay
 
 import (
@@ -11,19 +11,19 @@ import (
 	"time"
 )
 
-// Distant returns an address at which every round trip to the server takes longer.
+// Distant returns the address of a proxy that adds roundTrip to every round trip to server.
 func Distant(t testing.TB, server string, roundTrip time.Duration) string {
 	t.Helper()
 	return NewLink(t, server, roundTrip).Addr
 }
 
-// Link is the way to a server whose distance can change.
+// Link is a proxy with adjustable latency.
 type Link struct {
 	Addr      string
 	roundTrip atomic.Int64
 }
 
-// NewLink returns a link that adds this time to every round trip.
+// NewLink returns a Link that adds the given latency to every round trip.
 func NewLink(t testing.TB, server string, roundTrip time.Duration) *Link {
 	t.Helper()
 	l := &Link{}
@@ -32,24 +32,24 @@ func NewLink(t testing.TB, server string, roundTrip time.Duration) *Link {
 	return l
 }
 
-// SetRoundTrip changes the distance, also for the connections that are open.
+// SetRoundTrip changes the added latency, including for open connections.
 func (l *Link) SetRoundTrip(d time.Duration) { l.roundTrip.Store(int64(d)) }
 
-// HideLimit returns an address at which the INFO of a Redis has neither maxmemory nor its policy.
+// HideLimit returns the address of a Redis proxy that hides maxmemory and maxmemory_policy from INFO replies.
 func HideLimit(t testing.TB, server string) string {
 	t.Helper()
 	return start(t, func() string { return server }, noDelay, func(reply []byte) []byte {
-		return bytes.ReplaceAll(reply, []byte("\nmaxmemory"), []byte("\nsomething")) // keeps the length, which the reply's header states
+		return bytes.ReplaceAll(reply, []byte("\nmaxmemory"), []byte("\nsomething")) // same length, so the reply's length prefix stays valid
 	})
 }
 
-// Name is an address that behaves like a name in DNS: when it moves, open connections stay with their server.
+// Name is a proxy that behaves like a DNS name: when its target changes, open connections stay on the old server.
 type Name struct {
 	Addr   string
 	server atomic.Pointer[string]
 }
 
-// NewName returns a name that leads to a server.
+// NewName returns a Name that points to server.
 func NewName(t testing.TB, server string) *Name {
 	t.Helper()
 	n := &Name{}
@@ -58,7 +58,7 @@ func NewName(t testing.TB, server string) *Name {
 	return n
 }
 
-// MoveTo leads new connections to another server.
+// MoveTo routes new connections to server.
 func (n *Name) MoveTo(server string) { n.server.Store(&server) }
 
 func noDelay() time.Duration { return 0 }

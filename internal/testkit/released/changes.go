@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
-// WantChanges checks that the log of usage changes is complete after the record in NAME.records.json, and that it has the
-// same totals as the release's answer at /usage.
+// WantChanges checks that the usage change log is complete after the record specified in NAME.records.json, and that
+// its totals match the release's /usage response.
 func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
 	t.Helper()
 	r := readRecords(t, name)
@@ -35,7 +35,7 @@ func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
 		t.Fatalf("%T has no log of changes", storage)
 	}
 
-	// The release logged every write, so the cursor at that record differs from the latest only in its id.
+	// The release logged every write, so the cursor for that record is the latest cursor with a different record ID.
 	day := usage.Day.At(r.Usage[0].Time)
 	latest, err := log.Changes(t.Context(), day, usage.Cursor{})
 	must(t, err)

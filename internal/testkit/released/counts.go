@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// WantWindows checks that each window of NAME.records.json goes on with its count. The store's clock has to stand at
-// the End of the responses.
+// WantWindows checks that each window in NAME.records.json resumes from its saved count. The store's clock must be set
+// to [Acknowledged.End].
 func WantWindows(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	windows := readRecords(t, name).Windows
@@ -29,7 +29,7 @@ func WantWindows(t *testing.T, name string, s store.Store) {
 	}
 }
 
-// WantTotals checks that each small quota of NAME.records.json goes on with its total.
+// WantTotals checks that each small quota in NAME.records.json resumes from its saved total.
 func WantTotals(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	totals := readRecords(t, name).Totals
@@ -43,8 +43,8 @@ func WantTotals(t *testing.T, name string, s store.Store) {
 	}
 }
 
-// WantLevels checks that each number of permits and each token bucket of NAME.records.json has exactly what was left. The
-// store's clock has to stand at the End of the responses.
+// WantLevels checks that each permit limit and token bucket in NAME.records.json has exactly the saved amount
+// remaining. The store's clock must be set to [Acknowledged.End].
 func WantLevels(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	levels := readRecords(t, name).Levels
@@ -67,7 +67,8 @@ func WantLevels(t *testing.T, name string, s store.Store) {
 	}
 }
 
-// wantOneLeft checks that a store admits a charge once, and then refuses it. stored describes what the release has counted.
+// wantOneLeft checks that the store admits charge once and then refuses it. stored is the release's saved counter, for
+// use in failure messages.
 func wantOneLeft(t *testing.T, s store.Store, stored any, charge ratelimit.Charge) {
 	t.Helper()
 	for i, admitted := range []bool{true, false} {

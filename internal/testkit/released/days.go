@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// WantDays checks that each caller of NAME.records.json goes on with its count for the day. The store's clock has to
-// stand at the End of the responses.
+// WantDays checks that each caller in NAME.records.json resumes from its saved daily count. The store's clock must be
+// set to [Acknowledged.End].
 func WantDays(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	days := readRecords(t, name).Days

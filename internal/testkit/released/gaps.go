@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// checkGaps checks that an answer about usage names the same gaps as the release did. A gap depends on the time of
-// the question, so a usage.Meter gets a copy of the stored rows, and a clock that shows that time.
+// checkGaps checks that a usage query reports the same gaps as the release did. Gaps depend on when the query runs, so
+// it runs a usage.Meter on a copy of the stored rows with a fake clock set to the original query time.
 func (r records) checkGaps(t *testing.T, stored lists.Storage) {
 	t.Helper()
 	copied := lists.InMemory()

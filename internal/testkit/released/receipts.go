@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// emptyRegistry is a registry that has lost all of its changes, and refuses new ones.
+// emptyRegistry is a registry that has lost all its changes and refuses new ones.
 type emptyRegistry struct{}
 
 func (emptyRegistry) Read(context.Context, changes.Query, func(changes.Change) error) error {
@@ -30,7 +30,7 @@ func (emptyRegistry) Append(context.Context, changes.Position, []changes.Change)
 	return changes.ErrNotApplied
 }
 
-// follow starts a gateway's copy of a registry, which checks the stored receipts until stop is called.
+// follow starts a local copy of the registry, as a gateway would. The copy checks the stored receipts until stop is called.
 func follow(storage changes.Storage, rows lists.Storage) (r *registry.Registry, stop func()) {
 	r = registry.Follow(storage, registry.Config{Logger: slog.New(slog.DiscardHandler)})
 	stopKeeping := r.KeepReceipts(registry.ReceiptsConfig{Lists: rows})
@@ -40,7 +40,7 @@ func follow(storage changes.Storage, rows lists.Storage) (r *registry.Registry, 
 	}
 }
 
-// checkReceipts checks that the release's receipts reveal the loss of its registry.
+// checkReceipts checks that the receipts written by the release can be used to detect a wiped registry.
 func checkReceipts(t *testing.T, rows lists.Storage) {
 	t.Helper()
 	r, stop := follow(emptyRegistry{}, rows)
@@ -49,8 +49,8 @@ func checkReceipts(t *testing.T, rows lists.Storage) {
 	testkit.Eventually(t, "the release's receipts show that an empty registry lacks changes", func() bool { return r.Status().LacksChanges })
 }
 
-// WantNoLoss checks that a registry has the changes of the release's receipts. The loss that a manager has accepted stays
-// accepted, even if a gateway brings its receipt back.
+// WantNoLoss checks that the registry contains the changes that the release wrote receipts for. A loss that a manager
+// accepted must stay accepted even if a gateway writes the receipt again.
 func WantNoLoss(t *testing.T, name string, keeper audit.Keeper, storage changes.Storage) {
 	t.Helper()
 	want := readRecords(t, name).Receipts

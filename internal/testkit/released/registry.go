@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// savedRegistry is the content of NAME.registry.json: the keys that a gateway has issued, and its last lists.
+// savedRegistry is the content of NAME.registry.json: the keys that a gateway issued and its final list responses.
 type savedRegistry struct {
 	Keys       []issuedKey
 	Projects   []any
@@ -31,8 +31,8 @@ type issuedKey struct {
 	State       string // see stateOf
 }
 
-// WantRegistry checks that a storage has exactly the registry of NAME.registry.json, that each key gets in or stays out
-// as it did, and that the registry takes further changes.
+// WantRegistry checks that storage holds exactly the registry in NAME.registry.json, that each key is accepted or
+// refused as before, and that the registry accepts new changes.
 func WantRegistry(t *testing.T, name string, storage changes.Storage) {
 	t.Helper()
 	var want savedRegistry
@@ -66,7 +66,7 @@ func WantRegistry(t *testing.T, name string, storage changes.Storage) {
 	revoked.check(t, r)
 }
 
-// wantList compares a list with the release's JSON of it.
+// wantList compares list with the JSON that the release returned for it.
 func wantList(t *testing.T, what string, list any, want []any) {
 	t.Helper()
 	var got []any
@@ -87,7 +87,7 @@ func (k issuedKey) check(t *testing.T, r *registry.Registry) {
 	}
 }
 
-// stateOf says what a request with an issued key would meet.
+// stateOf returns the outcome of authenticating with an issued key, such as "works" or "revoked".
 func stateOf(r *registry.Registry, key string) string {
 	p, revoked, err := r.Verify([]byte(key))
 	refusal, _ := errors.AsType[*auth.Refusal](err)

@@ -1,6 +1,6 @@
-// Package released checks that a store opens what a released gateway has written. A store's folder testdata has
-// that data, the gateway's responses (NAME.json), its audit log (NAME.audit.jsonl), what its admin listener showed
-// (NAME.records.json), and what it had registered (NAME.registry.json).
+// Package released checks that a store can open data written by released gateways. Each store's testdata directory
+// holds that data along with the gateway's responses (NAME.json), audit log (NAME.audit.jsonl), admin listener output
+// (NAME.records.json) and registry contents (NAME.registry.json).
 package released
 
 import (
@@ -24,10 +24,10 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// keepForever is an age for the history at which it keeps all saved events.
+// keepForever is a history retention period long enough that no saved event expires.
 const keepForever = 200 * 365 * 24 * time.Hour
 
-// Read returns a file in testdata.
+// Read returns the contents of a file in testdata.
 func Read(t *testing.T, name string) []byte {
 	t.Helper()
 	data, err := os.ReadFile("testdata/" + name)
@@ -35,7 +35,7 @@ func Read(t *testing.T, name string) []byte {
 	return data
 }
 
-// Unpack returns the content of a gzip file in testdata.
+// Unpack returns the decompressed contents of a gzip file in testdata.
 func Unpack(t *testing.T, name string) []byte {
 	t.Helper()
 	packed, err := gzip.NewReader(bytes.NewReader(Read(t, name)))
@@ -45,10 +45,10 @@ func Unpack(t *testing.T, name string) []byte {
 	return data
 }
 
-// Acknowledged is what a gateway told its clients.
+// Acknowledged is the lock state that a gateway confirmed to its clients.
 type Acknowledged struct {
 	store.Snapshot
-	End time.Time // of its last acquire, on the store's clock
+	End time.Time // time of the last acquire, by the store's clock
 }
 
 // Responses reads NAME.json.
@@ -59,7 +59,7 @@ func Responses(t *testing.T, name string) Acknowledged {
 		Key, Holder    string
 		TTL            int64
 		Released       bool
-		AcquiredAt     time.Time `json:"acquired_at"` // only for a job's mark, which dates from the end of the run
+		AcquiredAt     time.Time `json:"acquired_at"` // set only for a job's success mark, to the time the run ended
 		ExpiresAt      time.Time `json:"expires_at"`
 		Token          int64     `json:"fencing_token"`
 	}
@@ -88,15 +88,15 @@ func (a Acknowledged) locksByProject() map[uuid.UUID]int64 {
 	return counts
 }
 
-// Store is a store that can show all its content.
+// Store is a store that can export all its contents.
 type Store interface {
 	store.Store
 	store.Copier
 	store.ProjectLister
 }
 
-// WantLeases checks that a store has exactly the acknowledged leases, and that they work. Its clock has to stand
-// at a.End.
+// WantLeases checks that the store holds exactly the acknowledged leases and that they still work. The store's clock
+// must be set to a.End.
 func (a Acknowledged) WantLeases(t *testing.T, s Store) {
 	t.Helper()
 	if got, err := s.Export(t.Context()); err != nil || !maps.Equal(got.Leases, a.Leases) || !maps.Equal(got.Fences, a.Fences) {
@@ -132,8 +132,8 @@ func (a Acknowledged) WantLeases(t *testing.T, s Store) {
 	}
 }
 
-// WantHistory checks that a history finds the lines of NAME.audit.jsonl by each of its indexes, also after it has
-// got new events.
+// WantHistory checks that the events in NAME.audit.jsonl can be found through each history index, even after new events
+// are appended.
 func WantHistory(t *testing.T, name string, keeper audit.Keeper) {
 	t.Helper()
 	h := historytest.Open(t, keeper, audit.Retention{Age: keepForever})
@@ -142,7 +142,7 @@ func WantHistory(t *testing.T, name string, keeper audit.Keeper) {
 	for line := range bytes.Lines(Read(t, name+".audit.jsonl")) {
 		e, err := audit.ParseEntry(line)
 		must(t, err)
-		if e.Begins != "" { // first lines are only in the log
+		if e.Begins != "" { // start-of-request lines are logged but not stored in the history
 			continue
 		}
 

@@ -1,4 +1,4 @@
-// Package shardtest imitates the proxy of a managed Redis: one address for several servers.
+// Package shardtest simulates a managed Redis proxy, which puts several shards behind one address.
 package shardtest
 
 import (
@@ -19,13 +19,14 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// Proxy sends each script to the shard of its keys, the command SCRIPT to all shards, and everything else to the first.
+// Proxy routes each script to the shard that owns its keys, SCRIPT commands to all shards, and everything else to the
+// first shard.
 type Proxy struct {
 	Shards          []string // addresses of the servers
 	NoInfoInScripts bool     // makes INFO fail in scripts
 }
 
-// Start starts the proxy until the end of the test, and returns its address.
+// Start starts the proxy and returns its address. The proxy stops when the test ends.
 func (p Proxy) Start(t testing.TB) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -53,7 +54,7 @@ func (p Proxy) Start(t testing.TB) string {
 	return listener.Addr().String()
 }
 
-// ShardOf returns the index of the shard that has a key, by its hash tag.
+// ShardOf returns the index of the shard that owns key, based on its hash tag.
 func (p Proxy) ShardOf(key string) int {
 	return int(crc32.ChecksumIEEE([]byte(tagOf(key)))) % len(p.Shards)
 }
@@ -92,7 +93,7 @@ func (p Proxy) serve(ctx context.Context, client net.Conn) error {
 			return err
 		}
 
-		if words[0] == "subscribe" { // from now on, messages come without a command
+		if words[0] == "subscribe" { // from here on, the server pushes messages unprompted
 			go func() { _, _ = io.Copy(client, shards[0]) }()
 			_, err = io.Copy(flushWriter{shards[0].Writer}, in)
 			return err
@@ -138,7 +139,7 @@ func (p Proxy) run(shards []*bufio.ReadWriter, command []byte, words []string) (
 	return reply, nil
 }
 
-// read returns one value of RESP2 as it was sent, and the strings in it.
+// read reads one RESP2 value and returns its raw bytes and the bulk strings it contains.
 func read(in *bufio.Reader) (raw []byte, words []string, err error) {
 	if raw, err = in.ReadBytes('\n'); err != nil {
 		return nil, nil, err
