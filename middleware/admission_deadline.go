@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/wait/deadline"
 )
 
-// deadlines lets requests that arrive together share one timer. A timer for each would cost 3 % of a lock
+// deadlines lets requests that arrive close together share one timer. A timer per request would cost 3% of a lock
 // request's CPU time.
 type deadlines struct {
 	latest atomic.Pointer[sharedDeadline]
@@ -19,8 +19,8 @@ type sharedDeadline struct {
 	sharedUntil time.Time // requests that arrive before this time get the same ctx
 }
 
-// after returns a context that ends when the timeout has passed, or up to 1 % earlier. Nothing else ends it, so a
-// store needn't watch it; see package deadline.
+// after returns a context that expires after timeout, or up to 1% earlier. It can't be canceled, so a store only has to
+// honor its deadline; see package deadline.
 func (d *deadlines) after(now time.Time, timeout time.Duration) context.Context {
 	if latest := d.latest.Load(); latest != nil && now.Before(latest.sharedUntil) {
 		return latest.ctx

@@ -21,24 +21,24 @@ var (
 	errFraming  = Invalid("The body length is ambiguous: send Content-Length or Transfer-Encoding: chunked, but not both.")
 )
 
-const maxHeaderLines = 256 // limits memory: a parsed header takes many times the size of its line
+const maxHeaderLines = 256 // bounds memory use, since a parsed header is many times larger than its raw line
 
 var errManyLines = &Problem{
 	Status: fiber.StatusRequestHeaderFieldsTooLarge, Code: CodeHeadersTooLarge,
 	Text: fmt.Sprintf("The request has more than %d headers.", maxHeaderLines),
 }
 
-// Headers says which of the headers that the gateway reads are present in a request. Most requests have few of
-// them, so this saves a search for each one.
+// Headers records which headers of interest to the gateway are present in a request. Most requests have few of them, so
+// this avoids needless lookups.
 type Headers struct{ RequestID, Authorization, Connection, Upgrade, Fence bool }
 
-// IsHeader reports whether name is the name of a header, ignoring case.
+// IsHeader reports whether name equals header, ignoring case.
 func IsHeader(name []byte, header string) bool {
 	return len(name) == len(header) && strings.EqualFold(utils.UnsafeString(name), header)
 }
 
-// checkFraming rejects requests that a server behind us could parse as two (request smuggling),
-// and closes the connection after them.
+// checkFraming rejects a request that an upstream server could parse as two (request smuggling) and marks the
+// connection to be closed.
 func checkFraming(c *fasthttp.RequestCtx) error {
 	err := RecordOf(c).ambiguity
 	if err == nil && clientconn.HasBareLF(c.Conn()) {
@@ -66,10 +66,10 @@ func inspect(h *fasthttp.RequestHeader) (Headers, error) {
 	return has, err
 }
 
-// inspectLines checks the headers as they were sent. The parsed ones don't show everything: fasthttp joins folded
-// lines, and drops lengths and encodings that it doesn't use.
+// inspectLines checks the raw header lines, because parsing loses information: fasthttp joins folded lines and drops
+// lengths and encodings that it doesn't use.
 //
-// If it returns before it has seen all lines, it sets Headers.RequestID, because that header may be among the rest.
+// If inspectLines returns early, it sets Headers.RequestID, since that header may be among the remaining lines.
 func inspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 	var hasLength, hasEncoding bool
 	lines := 0

@@ -10,17 +10,17 @@ import (
 	"github.com/project-locks/gateway/internal/registry"
 )
 
-// registry returns nil for a gateway without one.
+// registry returns the customer registry, or nil if the gateway has none.
 func (a *Admission) registry() *registry.Registry {
 	r, _ := a.Registry.(*registry.Registry)
 	return r
 }
 
-// ownerOf returns the owner of any credential. Issued and adopted keys are never cached, so that a new expiry and a
-// restore take effect at once. If revoked is false, the policy may still revoke the key. mayWait allows a wait for
-// the registry, if the key is unknown.
+// ownerOf verifies a credential of any kind and returns its owner. Issued and adopted keys are never cached, so expiry
+// changes and restores take effect immediately. Even if revoked is false, the key may be revoked in the policy. If
+// mayWait is true, ownerOf may block on the registry to look up an unknown key.
 //
-// With [registry.ErrMayBeAdopted], p says whether the credential looks like a platform token.
+// If err is [registry.ErrMayBeAdopted], p indicates whether the credential looks like a platform token.
 func (a *Admission) ownerOf(credential []byte, mayWait bool) (p auth.Principal, revoked bool, err error) {
 	p, revoked, err = a.registry().VerifyOrDefer(credential, mayWait)
 	switch {
@@ -32,7 +32,7 @@ func (a *Admission) ownerOf(credential []byte, mayWait bool) (p auth.Principal, 
 	return p, revoked, err
 }
 
-// follow is [auth.Cache.Follow] for any credential that ownerOf has accepted.
+// follow is like [auth.Cache.Follow], but works for any credential that ownerOf accepted.
 func (a *Admission) follow(credential []byte) func() (auth.Principal, error) {
 	if !a.registry().Checks(credential) {
 		return a.Credentials.Follow(credential)
@@ -42,8 +42,8 @@ func (a *Admission) follow(credential []byte) func() (auth.Principal, error) {
 	return func() (auth.Principal, error) { return a.registry().Reverify(key) }
 }
 
-// checkKnown returns an *auth.Refusal if a project may be in the registry, and the gateway hasn't
-// read that yet. The project's suspension and revoked keys would be unknown.
+// checkKnown returns an *auth.Refusal if the project may be in the registry but the gateway hasn't loaded the registry
+// yet. Until then, it can't tell whether the project is suspended or which keys are revoked.
 func (a *Admission) checkKnown(project uuid.UUID) error {
 	if r := a.registry(); r != nil {
 		return r.CheckKnown(project)

@@ -5,10 +5,10 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// keyOnlyUse is how the key_only of a request's route has affected the search for its credential.
+// keyOnlyUse records how the route's key_only setting affected a request's credential lookup.
 type keyOnlyUse struct {
 	isSet   bool
-	matters bool // true if the opposite value could have led to another credential
+	matters bool // true if toggling key_only could have selected a different credential
 }
 
 func newKeyOnlyUse(r *Record, route *policy.Route, source credentialSource) keyOnlyUse {
@@ -18,14 +18,16 @@ func newKeyOnlyUse(r *Record, route *policy.Route, source credentialSource) keyO
 	return keyOnlyUse{matters: source == fromAuthorization || source == fromBrowser}
 }
 
-// isOutdated reports whether a route now reads another credential than the one that was checked. The request then has
-// an unchecked key, or an unchecked token that the API expects the gateway to verify.
+// isOutdated reports whether a change to key_only makes the route read a different credential from the one that was
+// checked. If so, the request carries an unchecked key, or an unchecked token that the API expects the gateway to have
+// verified.
 func (u keyOnlyUse) isOutdated(route *policy.Route) bool {
 	readsCredentials := route.Auth != configs.ProxyAuthOff && route.Auth != policy.AuthDeny
 	return readsCredentials && u.matters && u.isSet != route.KeyOnly
 }
 
-// challenge returns the WWW-Authenticate of a 401. With key_only, Bearer would tell a client to renew the API's token.
+// challenge returns the WWW-Authenticate value for a 401. It avoids Bearer on key_only routes, where that would prompt
+// the client to refresh the API's own token.
 func (u keyOnlyUse) challenge() string {
 	if u.isSet {
 		return `ApiKey realm="api"`

@@ -12,17 +12,17 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the limit of
-// [Patience], because anyone can exhaust it by sending tokens with made-up key ids.
+// maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the [Patience] limit because
+// anyone can exhaust it by sending tokens with made-up key ids.
 var maxAwaitingKeys = int64(shares.ForUnknownKeys(clientconn.PublicLimit()))
 
-// keyRetryInterval is the time between two attempts to verify a token. They are cheap: no signature is checked while the key is
-// unknown.
+// keyRetryInterval is the delay between attempts to verify a token. Retries are cheap, since no signature is checked
+// while the signing key is unknown.
 const keyRetryInterval = 100 * time.Millisecond
 
-// verifyWithRetry is like verify, but lets a renewal wait if its token has an unknown signing key, which the
-// issuer may have just added, or if the registry can't tell yet. See [Patience] for why renewals wait. The wait can't depend on the TTL, because the
-// body is read only after the credential is accepted.
+// verifyWithRetry is like verify, but lets a renewal wait if its credential can't be verified yet: the issuer may have
+// just added the signing key, or the registry may be out of date. See [Patience] for why renewals wait. The timeout
+// can't depend on the TTL, because the body isn't read until the credential is accepted.
 func (a *Admission) verifyWithRetry(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
 	r := RecordOf(c)
 	caller, err := a.verify(c, credential, true)
@@ -31,7 +31,7 @@ func (a *Admission) verifyWithRetry(c *fasthttp.RequestCtx, credential []byte) (
 	}
 
 	limit := maxAwaitingKeys
-	if !mayWait(c) { // so that forged renewals can't take all the connections that are reserved for locks
+	if !mayWait(c) { // keep forged renewals from using up the connections reserved for lock requests
 		limit = max(1, limit/8)
 	}
 
@@ -40,7 +40,7 @@ func (a *Admission) verifyWithRetry(c *fasthttp.RequestCtx, credential []byte) (
 		return caller, err
 	}
 
-	// Try again until a fetch of the key set has brought the key, the time is up, or the client has left.
+	// Retry until a key set refresh finds the key, the wait times out, or the client disconnects.
 	for isNewKey(err) && time.Since(r.Time) < renewPatience && !hasDisconnected(c) {
 		time.Sleep(keyRetryInterval)
 		caller, err = a.verify(c, credential, true)
@@ -60,7 +60,7 @@ func isRegistryUnread(err error) bool {
 	return ok && p.unverified != nil && registry.IsUnread(p.unverified)
 }
 
-// isIssuersNewKey is isNewKey for a token that names an issuer of the policy.
+// isIssuersNewKey is like isNewKey, but also requires that the token's issuer is listed in the policy.
 func isIssuersNewKey(err error) bool {
 	p, ok := errors.AsType[*Problem](err)
 	return ok && isNewKey(p) && p.unverified.Issuer != ""

@@ -7,9 +7,9 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// freeUnreadBodies discards an HTTP/2 request's body once no handler will read it. Only a forwarded
-// upload may keep a large body in memory, and has to reserve that memory. Lock requests need no
-// reservation, so other clients' uploads can't make a renewal fail.
+// freeUnreadBodies discards an HTTP/2 request body once no handler will read it. Only forwarded uploads may buffer a
+// large body, and they must reserve the memory. Lock requests need no reservation, so other clients' uploads can't make
+// a renewal fail.
 func (o Observer) freeUnreadBodies(handle fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		stream := clientconn.StreamOf(c.Conn())
@@ -26,7 +26,7 @@ func (o Observer) freeUnreadBodies(handle fasthttp.RequestHandler) fasthttp.Requ
 
 		mayReadOn := c.Response.StatusCode() == fiber.StatusContinue || c.Response.IsBodyStream()
 		if !mayReadOn {
-			stream.DropBody() // before the response, which the client may never read
+			stream.DropBody() // do this before responding, since the client may never read the response
 		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// notFound is like [NotFound], but has the request audited if its path is below /locks.
+// notFound is like [NotFound], but also audits the request if its path is below /locks.
 func (l Locks) notFound(c *fiber.Ctx) error {
 	if r := RecordOf(c.Context()); r != nil && isForLocks(c.Request().Header.RequestURI()) {
 		r.audit = l.Audit

@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// hostProxies caches which proxies the host trusts. It's filled by the first request, because a handler can't see
-// its app before that.
+// hostProxies caches the host's trusted proxies. It's populated on the first request, because a handler has no access
+// to its app until then.
 type hostProxies struct {
 	last atomic.Pointer[hostTrustedProxies]
 }
@@ -22,11 +22,11 @@ type hostProxies struct {
 type hostTrustedProxies struct {
 	app      *fiber.App
 	networks configs.Networks // the host's and the gateway's trusted proxies; nil if the host lists none
-	header   string           // header in which the host's proxies report the client
+	header   string           // header in which the host's proxies report the client address
 }
 
 // resolveClient reports whether the request came through a proxy that the host trusts. If so, it sets the remote
-// address of c to the client that the proxy reports. own lists the proxies of GATEWAY_TRUSTED_PROXIES.
+// address of c to the client address reported by the proxy. own holds GATEWAY_TRUSTED_PROXIES.
 func (p *hostProxies) resolveClient(app *fiber.App, c *fasthttp.RequestCtx, own configs.Networks) bool {
 	trust := p.last.Load()
 	if trust == nil || trust.app != app {
@@ -48,18 +48,18 @@ func (p *hostProxies) resolveClient(app *fiber.App, c *fasthttp.RequestCtx, own 
 
 	client := clientconn.HopsIn(header, nil, c, trust.networks)[0]
 	c.SetRemoteAddr(&net.TCPAddr{IP: client.AsSlice()})
-	c.Request.Header.Del(fiber.HeaderXForwardedFor) // otherwise later steps would look for the client in it again
+	c.Request.Header.Del(fiber.HeaderXForwardedFor) // keep later steps from resolving the client address again
 	return true
 }
 
-// trustOf reads the trusted proxies from the host's Fiber configuration. If the host lists any, it adds own, the
-// proxies of GATEWAY_TRUSTED_PROXIES.
+// trustOf reads the trusted proxies from the host's Fiber configuration. If there are any, the result also includes the
+// gateway's own (GATEWAY_TRUSTED_PROXIES).
 func trustOf(app *fiber.App, own configs.Networks) *hostTrustedProxies {
 	config := app.Config()
 	trust := &hostTrustedProxies{app: app, header: cmp.Or(config.ProxyHeader, fiber.HeaderXForwardedFor)}
 
-	// Without EnableTrustedProxyCheck, Fiber trusts every peer. Any client could then choose its address, so the
-	// gateway takes over no proxies from such a host.
+	// Without EnableTrustedProxyCheck, Fiber trusts every peer. That would let any client spoof its address, so the
+	// gateway doesn't inherit proxies from such a host.
 	if !config.EnableTrustedProxyCheck || len(config.TrustedProxies) == 0 {
 		return trust
 	}
