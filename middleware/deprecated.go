@@ -5,14 +5,14 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// CodeUncounted is the code of a forwarded request that couldn't be counted.
+// CodeUncounted is the error code for a forwarded request that couldn't be counted.
 //
 // Deprecated: Use [CodeQuotaUnavailable].
 const CodeUncounted = CodeQuotaUnavailable
 
-// Headers with the caller's identity.
+// Headers that carry the caller's identity.
 //
-// Deprecated: Use those of package proxy.
+// Deprecated: Use the constants in package proxy.
 const (
 	HeaderProjectID = "X-Volcano-Project-Id"
 	HeaderRole      = "X-Volcano-Role"
@@ -20,31 +20,31 @@ const (
 	HeaderUserID    = "X-Volcano-User-Id"
 )
 
-// Headers with the quota.
+// Rate limit headers.
 //
-// Deprecated: Spell them out: the protocol fixes their names.
+// Deprecated: Use string literals; the names are fixed by the protocol.
 const (
 	HeaderRateLimit     = "X-RateLimit-Limit"
 	HeaderRateRemaining = "X-RateLimit-Remaining"
 	HeaderRateReset     = "X-RateLimit-Reset"
 )
 
-// Refuse responds to a method that a lock endpoint doesn't have.
+// Refuse rejects methods that a lock endpoint doesn't support.
 //
 // Deprecated: Use [Locks.MethodNotAllowed].
 func (l *Locks) Refuse(allow string) fiber.Handler { return l.MethodNotAllowed(allow) }
 
 // Ambiguous returns an error for a request that another server may parse differently.
 //
-// Deprecated: [Admission.Enter] checks that.
+// Deprecated: [Admission.Enter] performs this check.
 func Ambiguous(h *fasthttp.RequestHeader) error {
 	_, err := inspect(h)
 	return err
 }
 
-// EarlyBody makes the server hand over a large upload as soon as its headers have arrived.
+// EarlyBody makes the server call the handler for a large upload as soon as the headers arrive.
 //
-// Deprecated: [NewApp] sets that up.
+// Deprecated: [NewApp] sets this up.
 func EarlyBody(h *fasthttp.RequestHeader) fasthttp.RequestConfig {
 	return Observer{}.streamForwardedBodies(h)
 }
@@ -59,14 +59,14 @@ func Lean(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 	}
 }
 
-// Handler observes the requests that next handles.
+// Handler wraps next so that each request is recorded and reported.
 //
-// Deprecated: [NewApp] sets that up.
+// Deprecated: [NewApp] sets this up.
 func (o Observer) Handler(next fasthttp.RequestHandler) fasthttp.RequestHandler { return o.wrap(next) }
 
 // WriteError is Fiber's ErrorHandler.
 //
-// Deprecated: [NewApp] sets that up.
+// Deprecated: [NewApp] sets this up.
 func WriteError(c *fiber.Ctx, err error) error {
 	if RecordOf(c.Context()) == nil {
 		Observer{}.begin(c.Context())

@@ -13,13 +13,14 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// maxAuditedReason bounds a hook's own words in an audit event, in bytes.
+// maxAuditedReason is the maximum length, in bytes, of a hook-supplied reason in an audit event.
 const maxAuditedReason = 256
 
 var errForeignCookies = Unauthorized("A credential is missing." + hooks.CookiesIgnored)
 
-// ignoreBadHookCredential forgets what FindCredential has found, if that would get 401. A browser keeps sending an old cookie,
-// which would otherwise shut its user out of the login page. Unlike verify, it leaves no trace in the request's record.
+// ignoreBadHookCredential discards the credential found by FindCredential if it would cause a 401. Browsers keep
+// sending stale cookies, which would otherwise lock users out of the login page. Unlike verify, it doesn't modify the
+// request's Record.
 func (a *Admission) ignoreBadHookCredential(c *fasthttp.RequestCtx) {
 	hooked := hooks.Of(c)
 	credential := hooked.Search().Credential
@@ -38,7 +39,7 @@ func (a *Admission) ignoreBadHookCredential(c *fasthttp.RequestCtx) {
 	}
 }
 
-// refuseForwarded responds to a request that the proxy has ended with an error.
+// refuseForwarded writes the response for an error returned by the proxy.
 func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 	byHook, isByHook := errors.AsType[*hooks.Error](err)
 	switch {
@@ -46,7 +47,7 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 		browser.AllowOrigin(c)
 		writeProblem(c, problem(err))
 		return
-	case byHook.IsWritten: // the proxy has set its status and its headers
+	case byHook.IsWritten: // the proxy already set the status and headers
 		c.Response.SetBodyRaw(byHook.Body)
 	default:
 		browser.AllowOrigin(c)
@@ -60,7 +61,7 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 
 func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, CodeInternal) }
 
-// setHookError records that the request has ended in a hook.
+// setHookError records that a hook ended the request.
 func (r *Record) setHookError(byHook *hooks.Error) {
 	r.Code = codeOf(byHook)
 	r.reason = humanize.Truncate(mask.Tokens(byHook.Reason), maxAuditedReason)

@@ -11,21 +11,20 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// Freeing is the request of an operator to free one lease.
+// Freeing is an operator's request to force-release one lease.
 type Freeing struct {
 	Project      uuid.UUID
-	Key          string // key of the lock
+	Key          string // lock key
 	FencingToken int64  // fencing token of the lease to free
-	Credential   string // a service-role key of the project
+	Credential   string // service-role key for the project
 	Client       net.Addr
 }
 
-// operatorKey is the key of a user value that only operators' requests have. The value is the project of the lock.
+// operatorKey is the user value key that marks operator requests. The value is the id of the lock's project.
 type operatorKey struct{}
 
-// Free frees a lease by calling the public API within the process. So the request passes the same
-// checks as one from a client and is audited, but an exhausted quota doesn't block it. The error is
-// a *Problem.
+// Free force-releases a lease by calling the public API in-process. The request is checked and audited like a client's,
+// except that an exhausted quota doesn't block it. Any error is a *Problem.
 func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 	conn, other := net.Pipe() // the handler needs a connection to set deadlines on, but sends nothing over it
 	defer conn.Close()        //nolint:errcheck // a pipe
@@ -50,7 +49,7 @@ func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 	}
 
 	refusal := &Problem{Status: c.Response.StatusCode()}
-	_ = json.Unmarshal(c.Response.Body(), refusal) // can't fail: the gateway has written this JSON
+	_ = json.Unmarshal(c.Response.Body(), refusal) // can't fail: the gateway wrote this JSON
 	return requestID, refusal
 }
 

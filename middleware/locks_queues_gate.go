@@ -9,34 +9,36 @@ import (
 type pollKind int
 
 const (
-	pollReturning pollKind = iota // first poll of a request that continues its client's wait
-	pollRepeated                  // later poll of a request, usually the last one before its 409
-	pollLeaving                   // poll that gives up a place in the line
+	pollReturning pollKind = iota // first poll of a request that resumes an earlier wait
+	pollRepeated                  // any later poll, usually the last one before a 409
+	pollLeaving                   // poll that gives up a place in the store's queue
 	pollNew                       // first poll of any other request
 	pollKinds
 )
 
-// pollGate limits how many polls of one line this gateway has in flight. Each poll rewrites the whole line, so without
-// a limit, the waiters for one lock could make the store calls of all projects time out.
+// pollGate limits this gateway's in-flight polls for one shared queue. Each poll rewrites the whole queue in the store,
+// so without a limit, the waiters for a single lock could cause store timeouts for every project.
 //
-// Delayed polls of one kind pass in order, and the kinds take turns. That lets a waiter with a place overtake a crowd of
-// newcomers. Strict priorities would starve the newcomers, which include waiters that return from another gateway.
+// Delayed polls are served round-robin across kinds and FIFO within each kind. This lets a waiter that is already
+// queued overtake a burst of new arrivals. Strict priority would starve new arrivals, which include waiters moving over
+// from another gateway.
 type pollGate struct {
 	mu       sync.Mutex
 	limit    int
 	inFlight int
 	delayed  [pollKinds][]*pollPermit
-	next     pollKind // kind whose turn is next
+	next     pollKind // kind to serve next
 }
 
-// pollPermit is one poll's request to pass a pollGate.
+// pollPermit is a pending or granted permission for one poll to pass a pollGate.
 type pollPermit struct {
 	gate    *pollGate
 	kind    pollKind
 	granted chan struct{} // closed when the poll may start
 }
 
-// request updates the limit and asks for a permit, without blocking. Release the permit even if it's never granted.
+// request updates the limit and requests a permit without blocking. The caller must release the permit even if it's
+// never granted.
 func (g *pollGate) request(kind pollKind, limit int) *pollPermit {
 	p := &pollPermit{gate: g, kind: kind, granted: make(chan struct{})}
 
@@ -60,7 +62,7 @@ func (g *pollGate) grant() {
 	}
 }
 
-// takeNext removes and returns the delayed poll whose turn it is, or nil if there is none.
+// takeNext removes and returns the next delayed poll in round-robin order, or nil if there is none.
 func (g *pollGate) takeNext() *pollPermit {
 	for range pollKinds {
 		kind := g.next
@@ -82,7 +84,7 @@ func (p *pollPermit) isGranted() bool {
 	}
 }
 
-// release passes a granted permit on to the next poll, or withdraws one that is still delayed.
+// release hands a granted permit to the next poll, or cancels a pending one.
 func (p *pollPermit) release() {
 	g := p.gate
 	g.mu.Lock()

@@ -8,14 +8,14 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
-// SetTimes records where a forwarded request has spent its time. queue is its wait for a slot, and upstream the time
-// from then until the response's headers. Each is 0 if that step didn't happen.
+// SetTimes records where a forwarded request spent its time. queue is the time spent waiting for an upstream slot, and
+// upstream is the time from then until the response headers arrived. Each is 0 if that step didn't happen.
 func (r *Record) SetTimes(queue, upstream time.Duration) {
 	r.queueTime = queue
 	r.upstreamTime = upstream
 }
 
-// overhead returns the time that the gateway and its store have added. Only a request that was tried has one.
+// overhead returns the latency added by the gateway and its store. hasOne is false if the API was never called.
 func (r *Record) overhead() (overhead time.Duration, hasOne bool) {
 	return max(0, r.Duration-r.upstreamTime-r.queueTime), r.upstreamTime > 0
 }
@@ -25,7 +25,7 @@ func (r *Record) isRefusal() bool {
 	return r.Code != "" && r.Status >= fasthttp.StatusBadRequest && r.Status < eventcode.StatusClientLeft
 }
 
-// milliseconds returns a duration for an audit event. Only 0 stays 0, because JSON leaves that out.
+// milliseconds converts d for an audit event. It never rounds a nonzero duration to 0, which the JSON would omit.
 func milliseconds(d time.Duration) float64 {
 	if d == 0 {
 		return 0
