@@ -8,8 +8,8 @@ import (
 
 // This file finds out whom a refusal applies to, and for how long.
 
-// firstEnd returns when the first of a decision's windows ends. From then on, its counts are out of date.
-func firstEnd(charge *ratelimit.Charge, d *Decision) time.Time {
+// earliestWindowEnd returns when the first of a decision's windows ends. From then on, its counts are out of date.
+func earliestWindowEnd(charge *ratelimit.Charge, d *Decision) time.Time {
 	first := d.Quota.Reset
 	for _, limit := range charge.Limits.All {
 		if end := limit.End(d.At); end.Before(first) {

@@ -88,7 +88,7 @@ func (t *overQuotaTracker) wasRefused(command lockcore.Command) bool {
 	defer t.mu.Unlock()
 
 	since, refused := t.refused[overQuotaKeyOf(command)]
-	if refused && time.Since(since) >= recheckPause {
+	if refused && time.Since(since) >= recheckInterval {
 		command.Key = strings.Clone(command.Key) // the map keeps this string, even when it overwrites an entry
 		t.refused[overQuotaKeyOf(command)] = time.Now()
 		return false

@@ -19,7 +19,7 @@ const MaxOverdue = 400 * 24 * time.Hour
 
 const (
 	maxHolder   = 128
-	beforeStart = "(started "
+	startPrefix = "(started "
 )
 
 // Is reports whether the lock with this key is a mark.
@@ -30,13 +30,13 @@ func JobOf(key string) string { return strings.TrimSuffix(key, Suffix) }
 
 // Holder returns the holder of a mark. It shortens the name of the worker if necessary.
 func Holder(worker string, started time.Time) string {
-	start := " " + beforeStart + started.UTC().Format("2006-01-02T15:04:05.000Z") + ")"
+	start := " " + startPrefix + started.UTC().Format("2006-01-02T15:04:05.000Z") + ")"
 	return worker[:min(len(worker), maxHolder-len(start))] + start
 }
 
 // By returns the worker that did the job, given a mark's holder.
 func By(holder string) string {
-	if i := strings.LastIndex(holder, beforeStart); i >= 0 {
+	if i := strings.LastIndex(holder, startPrefix); i >= 0 {
 		return strings.TrimSpace(holder[:i])
 	}
 	return holder
@@ -44,12 +44,12 @@ func By(holder string) string {
 
 // Started returns when the run began, given a mark's holder. If the holder names no valid start, it returns ended.
 func Started(holder string, ended time.Time) time.Time {
-	i := strings.LastIndex(holder, beforeStart)
+	i := strings.LastIndex(holder, startPrefix)
 	if i < 0 {
 		return ended
 	}
 
-	started, err := time.Parse(time.RFC3339+")", holder[i+len(beforeStart):])
+	started, err := time.Parse(time.RFC3339+")", holder[i+len(startPrefix):])
 	if err != nil || !IsStart(started) {
 		return ended
 	}

@@ -47,7 +47,7 @@ func Run(t *testing.T, open func(t *testing.T) Harness) {
 		{"fencing tokens rise", testFencing},
 		{"projects and keys are separate", testNamesApart},
 		{"every admitted request counts", testCounting},
-		{"lock and forwarded requests are counted separately", testCountersApart},
+		{"lock and forwarded requests are counted separately", testSeparateCounters},
 		{"quota exceeded", testLimit},
 		{"quota with parallel requests", testParallelLimit},
 		{"reserve for holders", testReserve},
@@ -57,7 +57,7 @@ func Run(t *testing.T, open func(t *testing.T) Harness) {
 		{"releases are reported to those who wait", testReleased},
 		{"one of many parallel acquires wins", testParallelAcquire},
 		{"random histories match the rules", testRandomHistories},
-		{"context done", testEndedContext},
+		{"context done", testCanceledContext},
 		{"closed", testClosed},
 		{"ping", testPing},
 	})
@@ -259,7 +259,7 @@ func testCounting(t *testing.T, d *driver) {
 	}
 }
 
-func testCountersApart(t *testing.T, d *driver) {
+func testSeparateCounters(t *testing.T, d *driver) {
 	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 	defer cancel()
 	for i := range int64(2) {
@@ -521,7 +521,7 @@ func parallel(n int, do func(int)) {
 	all.Wait()
 }
 
-func testEndedContext(t *testing.T, d *driver) {
+func testCanceledContext(t *testing.T, d *driver) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 

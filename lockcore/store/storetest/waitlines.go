@@ -284,10 +284,10 @@ func testEndedReservation(_ *testing.T, d *driver) {
 }
 
 func testEndedWaitForSlots(_ *testing.T, d *driver) {
-	holder := d.taker(12, 0, 2)
-	first := d.taker(1, 1, 2)
-	second := d.taker(2, 1, 2)
-	d.taker(11, 0, 2).expectSlot(lockcore.Granted, 1)
+	holder := d.slotPoller(12, 0, 2)
+	first := d.slotPoller(1, 1, 2)
+	second := d.slotPoller(2, 1, 2)
+	d.slotPoller(11, 0, 2).expectSlot(lockcore.Granted, 1)
 	holder.expectSlot(lockcore.Granted, 2)
 	first.waits()
 	second.waits()
@@ -424,8 +424,8 @@ func testReservationAtLimit(_ *testing.T, d *driver) {
 	d.expectHeld(false)
 }
 
-// taker returns client number n, which asks for one of count slots. It waits unless the gateway is 0.
-func (d *driver) taker(n int, gateway uint32, count int) *poller {
+// slotPoller returns client number n, which asks for one of count slots. It waits unless the gateway is 0.
+func (d *driver) slotPoller(n int, gateway uint32, count int) *poller {
 	p := d.poller(n, gateway)
 	p.command.Slots = count
 	return p
@@ -439,7 +439,7 @@ func (p *poller) expectSlot(want lockcore.Verdict, slot int) {
 }
 
 func testSlots(t *testing.T, d *driver) {
-	first, second, third := d.taker(1, 0, 2), d.taker(2, 0, 2), d.taker(3, 0, 2)
+	first, second, third := d.slotPoller(1, 0, 2), d.slotPoller(2, 0, 2), d.slotPoller(3, 0, 2)
 	second.command.TTL = ttl
 	first.expectSlot(lockcore.Granted, 1)
 	second.expectSlot(lockcore.Granted, 2)
@@ -448,21 +448,21 @@ func testSlots(t *testing.T, d *driver) {
 	}
 
 	d.expectHeld(false) // the plain key is another lock
-	d.taker(4, 0, 3).expectSlot(lockcore.Granted, 3)
+	d.slotPoller(4, 0, 3).expectSlot(lockcore.Granted, 3)
 	first.release(1)
 	second.expectSlot(lockcore.Extended, 2) // it keeps its own slot, although another is free
 	third.expectSlot(lockcore.Granted, 1)
 }
 
 func testSlotsInLine(_ *testing.T, d *driver) {
-	holders := []*poller{d.taker(11, 0, 3), d.taker(12, 0, 3), d.taker(13, 0, 3)}
+	holders := []*poller{d.slotPoller(11, 0, 3), d.slotPoller(12, 0, 3), d.slotPoller(13, 0, 3)}
 	for _, holder := range holders {
 		holder.expect(lockcore.Granted)
 	}
 
-	narrow := d.taker(1, 1, 1)
+	narrow := d.slotPoller(1, 1, 1)
 	exact := d.poller(2, 2)
-	wide := d.taker(3, 1, 3)
+	wide := d.slotPoller(3, 1, 3)
 	exact.command.Key = "key.slot-2"
 	wide.command.Poll.Oldest = true // it's only the oldest in its own queue
 	narrow.expectPosition(1)
@@ -473,7 +473,7 @@ func testSlotsInLine(_ *testing.T, d *driver) {
 	for i, holder := range holders {
 		holder.release(i + 1)
 	}
-	d.taker(4, 0, 3).waits()
+	d.slotPoller(4, 0, 3).waits()
 	wide.expectSlot(lockcore.Granted, 3)
 	exact.takesReserved(lockcore.Granted)
 	narrow.expectSlot(lockcore.Granted, 1)
@@ -481,17 +481,17 @@ func testSlotsInLine(_ *testing.T, d *driver) {
 
 func testSeveralFreeSlots(_ *testing.T, d *driver) {
 	for n := range 3 {
-		holder := d.taker(10+n, 0, 3)
+		holder := d.slotPoller(10+n, 0, 3)
 		holder.command.TTL = ttl
 		holder.expect(lockcore.Granted)
 	}
 
 	d.at(ttl)
 	exact := d.poller(1, 1)
-	narrow := d.taker(2, 1, 1)
-	unlucky := d.taker(3, 1, 1)
-	wide := d.taker(4, 1, 3)
-	last := d.taker(5, 1, 3)
+	narrow := d.slotPoller(2, 1, 1)
+	unlucky := d.slotPoller(3, 1, 1)
+	wide := d.slotPoller(4, 1, 3)
+	last := d.slotPoller(5, 1, 3)
 	exact.command.Key = "key.slot-3"
 	for _, waiter := range []*poller{exact, narrow, unlucky, wide, last} {
 		waiter.waits()
@@ -509,13 +509,13 @@ func testParallelSlots(t *testing.T, d *driver) {
 	const clients, count = 40, 5
 	decisions := make([]store.Decision, clients)
 	parallel(clients, func(i int) {
-		decisions[i] = d.run(ratelimit.Charge{Project: d.project, Limit: d.limit}, d.taker(i, 1, count).command)
+		decisions[i] = d.run(ratelimit.Charge{Project: d.project, Limit: d.limit}, d.slotPoller(i, 1, count).command)
 	})
 
 	var holders []*poller
 	for i, got := range decisions {
 		if Owns(got.Lease.Verdict) {
-			holders = append(holders, d.taker(i, 1, count))
+			holders = append(holders, d.slotPoller(i, 1, count))
 			holders[len(holders)-1].command.Key = slots.Key("key", got.Turn.Slot)
 		}
 	}
