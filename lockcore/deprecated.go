@@ -25,7 +25,7 @@ const Memory = TakeoverWindow
 // Deprecated: Use [Result].
 type Outcome = Result
 
-// Forgotten reports whether the record of the lease can be deleted at now.
+// Forgotten reports whether the lease's record can be deleted at the given time.
 //
 // Deprecated: Use [Lease.Purgeable].
 func (l Lease) Forgotten(now time.Time) bool { return l.Purgeable(now) }
@@ -47,7 +47,7 @@ const (
 
 func (p Phase) String() string { return [...]string{"free", "held", "closing", "grace"}[p] }
 
-// Phase returns the state of the lease at now.
+// Phase returns the state of the lease at the given time.
 //
 // Deprecated: Use [Step] to find out what a lease allows.
 func (l Lease) Phase(now time.Time) Phase { return Phase(l.phase(now)) }

@@ -1,15 +1,15 @@
--- The lease rule, as in step.go; doc.go explains it. testdata/step.json tests both.
+-- The Lua version of the lease logic in step.go. doc.go explains it, and testdata/step.json tests both versions.
 --
 -- step(lease, last, command, now, held) -> verdict, lease, last, reported
---   lease     {owner =, fence =, expires =, acquired =, holder =}, times in milliseconds since 1970; nil if nothing is recorded
---   last      last fencing token of the project
---   command   {op =, owner =, ttl =, holder =, max_leases =, queued =, fence =}, ttl in milliseconds; max_leases is 0 if
---             there is no limit, and fence is nil if any lease may be freed
---   now       microseconds since 1970
---   held      function that returns the number of leases of the project; only called before a new lease
+--   lease     {owner =, fence =, expires =, acquired =, holder =}, times in Unix milliseconds; nil if there is no record
+--   last      the project's last fencing token
+--   command   {op =, owner =, ttl =, holder =, max_leases =, queued =, fence =}, ttl in milliseconds; max_leases is 0
+--             if there is no limit, and fence is nil if a force release may end any lease
+--   now       Unix time in microseconds
+--   held      function that returns the project's lease count; called only before creating a lease
 --   verdict   'granted', 'taken_over', 'extended', 'released', 'observed', 'lock_held', 'lock_ownership_lost',
 --             'lease_limit_reached', 'lock_changed' or 'nothing'
---   reported  the lease that the caller may see, or nil
+--   reported  the lease to report to the caller, or nil
 -- A changed lease is returned as a new table.
 
 local MARGIN, GRACE = 1000, 1000

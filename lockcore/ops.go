@@ -5,8 +5,8 @@ import "fmt"
 // Op is an operation on a lock.
 type Op uint8
 
-// The operations. NoOp only counts the request, and List reads all locks of a project. Both are the
-// store's work: Step does nothing for them.
+// The operations. NoOp only counts the request, and List reads a project's locks. The store implements both, and Step
+// ignores them.
 const (
 	NoOp Op = iota
 	Acquire
@@ -27,13 +27,13 @@ type Verdict uint8
 const (
 	NoResult      Verdict = iota // NoOp, List, or the quota was exceeded
 	Granted                      // acquire: a new lease
-	TakenOver                    // acquire: a new lease, soon after another owner's expired
+	TakenOver                    // acquire: a new lease, soon after another owner's lease expired
 	Extended                     // acquire, renew: the owner's lease has a new expiry
 	Released                     // release, force release: the lock is free
 	Observed                     // read
 	LockHeld                     // refused: another owner has the lock
 	OwnershipLost                // refused: the caller doesn't own the lock, or can no longer extend its lease
-	LimitReached                 // refused: the project has as many leases as it may have
+	LimitReached                 // refused: the project is at its lease limit
 	Changed                      // force release, refused: the lease has ended or changed
 )
 

@@ -8,10 +8,10 @@ import (
 	"github.com/google/uuid"
 )
 
-// Durations of the protocol.
+// Protocol timing constants.
 const (
-	Margin      = time.Second         // time before the expiry in which the owner can no longer extend
-	Grace       = time.Second         // time after the expiry until the lock is free
+	Margin      = time.Second         // period before expiry during which the owner can no longer extend
+	Grace       = time.Second         // delay between expiry and the lock becoming free
 	MinTTL      = 5 * time.Second     // shortest TTL
 	MaxTTL      = MaxLifetime         // longest TTL
 	MaxLifetime = 90 * 24 * time.Hour // time from acquiring a lease to its deadline
@@ -26,13 +26,13 @@ const (
 //go:embed lease.lua
 var Script string
 
-// Lease is the record of a lock. It is zero if nothing is recorded.
+// Lease is a lock's stored record. The zero value means that there is no record.
 type Lease struct {
 	Owner        uuid.UUID // lock token: proves ownership, never shown
 	FencingToken int64
 	ExpiresAt    time.Time // the expiry E, in whole milliseconds
 	AcquiredAt   time.Time // start of the lease, in whole milliseconds
-	Holder       string    // tells people who holds the lock; may be empty
+	Holder       string    // human-readable label for the owner; may be empty
 }
 
 // Deadline returns the latest possible expiry of the lease. No renewal can move it.
@@ -43,9 +43,9 @@ func (l Lease) FreeAt() time.Time { return l.ExpiresAt.Add(Grace) }
 
 // State is what a command reads and changes.
 type State struct {
-	Lease            Lease // record of the command's lock
-	LastFencingToken int64 // last fencing token that the project was given
-	Leases           int64 // number of the project's leases that haven't ended; only Acquire needs it
+	Lease            Lease // lease on the command's lock
+	LastFencingToken int64 // last fencing token issued to the project
+	Leases           int64 // number of active leases in the project; needed only for Acquire
 }
 
 // Command is one operation on one key.
@@ -55,28 +55,27 @@ type Command struct {
 	Owner uuid.UUID     // the caller's lock token; for Acquire, Renew and Release
 	TTL   time.Duration // duration of the lease for Acquire and Renew, MinTTL to MaxTTL
 
-	// Holder tells people who holds the lock: printable ASCII, for Acquire and Renew.
-	// If it's empty, the lease keeps the one it has.
+	// Holder is a human-readable label for the owner, in printable ASCII. It applies to Acquire and Renew. If it's
+	// empty, the lease keeps its current label.
 	Holder string
-	// MaxLeases is how many leases the project may have; for Acquire. 0 means no limit.
+	// MaxLeases is the project's lease limit, which Acquire enforces. Zero means no limit.
 	MaxLeases int64
-	// Waiting says that the caller waits for the lock; for Acquire.
+	// Waiting indicates whether the caller of Acquire is waiting for the lock.
 	Waiting Waiting
-	// FencingToken makes ForceRelease end only the lease with this token. With 0, it ends any lease.
+	// FencingToken, if nonzero, restricts ForceRelease to the lease with this token.
 	FencingToken int64
-	// After and Limit select a page for List: up to Limit locks whose keys start with Key and come
-	// after After.
+	// After and Limit select a page for List: up to Limit locks whose keys start with Key and are greater than After.
 	After string
 	Limit int
 
-	// Step ignores the fields below. They are for stores that keep lines of waiters; see store.LineKeeper.
+	// Step ignores the fields below. They are for stores that keep wait queues; see store.LineKeeper.
 
-	// Slots makes Acquire take one of the locks Key.slot-1 to Key.slot-N, instead of Key. At most 100.
+	// Slots makes Acquire take one of the locks Key.slot-1 through Key.slot-N instead of Key. The maximum is 100.
 	Slots int
-	// Waiter is the fingerprint of the lock token: 16 hexadecimal digits in lower case. Commands with Slots or a Poll
-	// need it. If a Release has it, the release also ends any wait with that lock token.
+	// Waiter is the lock token's fingerprint, as 16 lowercase hex digits. It's required if Slots or Poll is set.
+	// Setting it on a Release also ends any wait that uses the same lock token.
 	Waiter string
-	// Poll is set if the caller waits in the line.
+	// Poll is set if the caller is waiting in the lock's queue.
 	Poll Poll
 	// CountWaiters makes Read and List report Result.Waiting.
 	CountWaiters bool
@@ -84,11 +83,10 @@ type Command struct {
 	Job Job
 }
 
-// Waiting says whether a caller waits for the lock, and whether others are in front of it.
+// Waiting indicates whether a caller is waiting for the lock, and whether others are ahead of it.
 type Waiting uint8
 
-// The states of waiting. A Queued caller can extend its own lease, but doesn't get a free lock, because that is kept
-// for the caller who is First.
+// The waiting states. A Queued caller can extend its own lease but can't take a free lock, which is kept for the First caller.
 const (
 	NotWaiting Waiting = iota
 	First
@@ -106,11 +104,12 @@ type Result struct {
 	AcquiredAt   time.Time
 	Holder       string
 
-	// Leases is the number of the project's leases after this command. It's only counted for the verdicts Granted,
-	// TakenOver and LimitReached, and is zero otherwise.
+	// Leases is the project's lease count after this command. It's set only for Granted, TakenOver and LimitReached,
+	// and is zero otherwise.
 	Leases int64
 
-	// Waiting is the number of requests that wait for a lock that isn't free, at all gateways. See Command.CountWaiters.
+	// Waiting is the number of requests waiting for the lock across all gateways, or zero if the lock is free. See
+	// Command.CountWaiters.
 	Waiting int
 }
 
@@ -143,13 +142,12 @@ func (l Lease) phase(now time.Time) phase {
 	}
 }
 
-// Purgeable reports whether the record of the lease can be deleted at now.
+// Purgeable reports whether the lease's record can be deleted at the given time.
 func (l Lease) Purgeable(now time.Time) bool {
 	return l == Lease{} || !now.Before(l.FreeAt().Add(TakeoverWindow))
 }
 
-// Step applies a command at now and returns the new state. It implements the
-// tables in the package documentation.
+// Step applies a command at the given time and returns the new state. It implements the tables in the package documentation.
 func Step(s State, c Command, now time.Time) (State, Result) {
 	at := s.Lease.phase(now)
 	own := s.Lease.Owner == c.Owner
@@ -201,13 +199,13 @@ func ByHolder(before Lease, c Command, v Verdict, now time.Time) bool {
 		c.Op == Release && v == Released && before.phase(now) != free
 }
 
-// grant creates a new lease on a free lock, unless the project has reached its limit of leases.
+// grant creates a new lease on a free lock, unless the project has reached its lease limit.
 func grant(s State, c Command, now time.Time) (State, Result) {
 	if c.MaxLeases > 0 && s.Leases >= c.MaxLeases {
 		return s, Result{Verdict: LimitReached, Leases: s.Leases}
 	}
 
-	// It's a takeover if the expired lease of another owner is still remembered.
+	// It's a takeover if another owner's expired lease is still on record.
 	verdict := Granted
 	if s.Lease.Owner != c.Owner && !s.Lease.Purgeable(now) {
 		verdict = TakenOver

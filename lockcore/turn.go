@@ -5,47 +5,46 @@ import "time"
 // nextInLine is the holder of a reservation.
 const nextInLine = "next in line"
 
-// Poll describes a request that waits in the line of a lock. Only a store with lines gets one; see store.LineKeeper.
+// Poll describes a request in a lock's wait queue. It's set only if the store is a store.LineKeeper.
 //
-// With Acquire, the request takes a place in the line, or keeps the one that it has. With Release, it leaves the line
-// early. Such a Release has no Owner, and ends no lease except the waiter's reservation.
+// With Acquire, the request joins the queue or keeps its existing place. With Release, it leaves the queue early. Such
+// a Release has no Owner and can end the waiter's reservation, but no other lease.
 type Poll struct {
-	// Gateway is the id of the request's queue, which is all requests at one gateway that wait for the same locks.
-	// It's 0 if the request doesn't wait.
+	// Gateway identifies the request's local queue: the requests at one gateway that are waiting for the same locks.
+	// It's 0 if the request isn't waiting.
 	Gateway uint32
-	Ticket  int64         // the Ticket of the request's last Turn; 0 in its first command
-	Left    time.Duration // time until the request ends, at most a minute; 0 in its last command
-	Others  int           // number of other requests in the same queue
-	// Oldest says that the gateway has no request with an earlier ticket for the same locks. If the line still has
-	// earlier places of this gateway, they are stale.
+	Ticket  int64         // Turn.Ticket from the request's previous command; 0 for its first
+	Left    time.Duration // time until the request times out, at most a minute; 0 for its last command
+	Others  int           // number of other requests in the local queue
+	// Oldest is set if the request has the earliest ticket in its local queue. Any earlier places that the store still
+	// holds for that queue are stale.
 	Oldest bool
-	// Long says that the request has waited so long that the next poll with its lock token isn't counted against the
-	// quota.
+	// Long is set if the request has waited long enough that the next poll with its lock token is exempt from the quota.
 	Long bool
 }
 
-// Turn is what the line adds to the Result of a command.
+// Turn supplements a command's Result with information about the wait queue.
 type Turn struct {
-	Slot     int   // the slot that the Result is about; 0 unless the command has Slots
-	Ticket   int64 // the waiter's rank: the store's time of its first arrival, in microseconds
-	Position int   // a refused waiter's position in the line, from 1
+	Slot     int   // the slot that the Result refers to; 0 unless the command sets Slots
+	Ticket   int64 // the waiter's sort key: its first arrival time on the store's clock, in microseconds
+	Position int   // a refused waiter's 1-based position in the queue
 
-	Placed   bool // the refused waiter has a place in the line
-	Returned bool // the waiter had a ticket, but its place in the line was gone and had to be added again
+	Placed   bool // the refused waiter has a place in the queue
+	Returned bool // the waiter had lost its place and rejoined with its old ticket
 	Free     bool // the request continues a long wait, so it wasn't counted against the quota
 	Claimed  bool // the new lease replaces the caller's reservation
-	Ended    bool // a release of its lock token has ended the wait, so the request is refused and must not ask again
+	Ended    bool // a release with the same lock token ended the wait; the request is refused and must not poll again
 
-	Reservations int // number of reservations that this command has made for other waiters
+	Reservations int // number of reservations that this command made for other waiters
 }
 
-// Reserved reports whether the result describes a reservation: a lease of no length, which keeps a free lock for the
-// next waiter until its grace period is over.
+// Reserved reports whether the result describes a reservation: a zero-length lease that holds a free lock for the next
+// waiter until the grace period is over.
 func (r Result) Reserved() bool { return r.Holder == nextInLine && r.ExpiresAt.Equal(r.AcquiredAt) }
 
-// isFutureReservation reports whether the lease is a reservation that was made before the clock was set back. Such a
-// reservation counts as ended, because it could otherwise keep the lock for hours. That's safe: no client works under a
-// reservation.
+// isFutureReservation reports whether the lease is a reservation made before the clock was set back. Such a reservation
+// is treated as expired, because it could otherwise block the lock for hours. This is safe because no client does any
+// work under a reservation.
 func (l Lease) isFutureReservation(now time.Time) bool {
 	return l.AcquiredAt.After(now) && l.Holder == nextInLine && l.ExpiresAt.Equal(l.AcquiredAt)
 }

@@ -7,15 +7,15 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Records are what one decision reads and changes. A record that doesn't exist is zero.
+// Records holds the state that one decision reads and updates. A missing record is represented by its zero value.
 type Records struct {
 	Lock  lockcore.State
-	Quota ratelimit.Windows // the counts; if a store doesn't keep a caller's Window or Day, that limit never refuses a request
+	Quota ratelimit.Windows // request counters; a per-caller limit is enforced only if the store saves its Window or Day
 }
 
-// Apply applies the quota rule and the lease rule to one request, for stores that decide in Go. In one transaction, the
-// store loads the records, calls Apply, and saves the records that have changed. If a lockcore.List is admitted, the
-// store adds the Page.
+// Apply runs the quota and lease logic for one request. It's for stores that make decisions in Go. Within a single
+// transaction, the store loads the records, calls Apply and saves any that changed. If a lockcore.List is admitted, the
+// store must fill in Decision.Page.
 func Apply(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) (Records, Decision) {
 	lock, result := lockcore.Step(before.Lock, command, now)
 	holder := lockcore.ByHolder(before.Lock.Lease, command, result.Verdict, now)
@@ -31,7 +31,7 @@ func Apply(before Records, charge ratelimit.Charge, command lockcore.Command, no
 	return Records{Lock: lock, Quota: windows}, d
 }
 
-// Observe returns what a read of the lease's lock shows at now.
+// Observe returns the result of reading the lease's lock at the given time.
 func Observe(lease lockcore.Lease, now time.Time) lockcore.Result {
 	_, result := lockcore.Step(lockcore.State{Lease: lease}, lockcore.Command{Op: lockcore.Read}, now)
 	return result

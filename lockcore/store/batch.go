@@ -11,55 +11,53 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Batcher groups concurrent calls of Decide, so that they share one commit or one
-// round trip. It never delays a call to fill a batch: a single call runs at once,
-// and calls that arrive meanwhile form the next batch.
+// Batcher groups concurrent Decide calls so that they share one commit or round trip. It never delays a call to fill a
+// batch: a lone call runs immediately, and calls that arrive in the meantime form the next batch.
 type Batcher struct {
 	queue   chan *Call
 	closing chan struct{} // closed to stop the workers
 	workers sync.WaitGroup
 	once    sync.Once
 
-	batches, calls atomic.Uint64 // numbers of batches and calls that have run so far
+	batches, calls atomic.Uint64 // total batches and calls run so far
 }
 
-// BatchStats are the counters of a Batcher.
+// BatchStats holds a Batcher's counters.
 type BatchStats struct {
 	Batches uint64 // number of batches that have run
 	Calls   uint64 // number of calls that have run
 	Waiting int    // calls in the queue
 }
 
-// Call is one call of Decide in a batch.
+// Call is a single Decide call in a batch.
 type Call struct {
 	Charge   ratelimit.Charge
 	Command  lockcore.Command
 	Decision Decision
 	Err      error
 
-	// taken is set once: by the worker that runs the call, or by a caller that stops waiting before that.
+	// taken is set once, either by the worker that runs the call or by the caller if it gives up first.
 	taken atomic.Bool
 	done  chan struct{}
 }
 
 const (
-	batchSize = 512  // most calls in one batch
-	queueSize = 4096 // most calls in the queue; when it's full, Decide blocks
+	batchSize = 512  // maximum calls per batch
+	queueSize = 4096 // queue capacity; Decide blocks when the queue is full
 )
 
 var errClosed = fmt.Errorf("%w: store is closed", ErrNotApplied)
 
-// NewBatcher starts workers that each run one batch at a time. run must set
-// Decision or Err of every call.
+// NewBatcher starts workers that each run one batch at a time. run must set Decision or Err on every call.
 func NewBatcher(workers int, run func([]*Call)) *Batcher {
 	return NewGrowingBatcher(workers, func(calls []*Call, _ Grow) { run(calls) })
 }
 
-// Grow adds queued calls to the running batch, and returns them. It stops at the first call that accept refuses. That
-// call starts the next batch.
+// Grow adds queued calls to the running batch and returns them. It stops at the first call for which accept returns
+// false, and that call starts the next batch.
 type Grow func(accept func(*Call) bool) []*Call
 
-// NewGrowingBatcher is NewBatcher for a store whose batches may have to wait, and can then take more calls.
+// NewGrowingBatcher is like NewBatcher, but lets a batch that had to wait pick up calls that arrived in the meantime.
 func NewGrowingBatcher(workers int, run func([]*Call, Grow)) *Batcher {
 	b := &Batcher{queue: make(chan *Call, queueSize), closing: make(chan struct{})}
 	for range workers {
@@ -87,7 +85,7 @@ func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	case <-b.closing:
 	}
 
-	// The caller stops waiting. If no worker has taken the call yet, taking it here makes sure that none will run it.
+	// The caller is giving up. If no worker has taken the call yet, take it here so that it never runs.
 	if call.taken.CompareAndSwap(false, true) {
 		return Decision{}, notApplied(ctx)
 	}
@@ -101,7 +99,7 @@ func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	}
 }
 
-// notApplied returns the error for a call that never ran, because ctx ended or the Batcher was closed.
+// notApplied returns the error for a call that never ran because ctx was done or the Batcher was closed.
 func notApplied(ctx context.Context) error {
 	if ctx.Err() == nil {
 		return errClosed
@@ -115,7 +113,7 @@ func (b *Batcher) Close() {
 	b.workers.Wait()
 }
 
-// work is the loop of one worker: it waits for a call, runs all queued calls as one batch, and wakes their callers.
+// work is a worker's main loop. It waits for a call, runs the queued calls as one batch and wakes their callers.
 func (b *Batcher) work(run func([]*Call, Grow)) {
 	w := worker{queue: b.queue, batch: make([]*Call, 0, batchSize)}
 	for w.wait(b.closing) {
@@ -131,11 +129,11 @@ func (b *Batcher) work(run func([]*Call, Grow)) {
 // worker forms one batch at a time.
 type worker struct {
 	queue <-chan *Call
-	next  *Call // a call that has left the queue, but isn't in a batch yet
+	next  *Call // dequeued but not yet in a batch
 	batch []*Call
 }
 
-// wait waits for a call, and reports whether there is one.
+// wait blocks until a call is available. It returns false if the Batcher is closed first.
 func (w *worker) wait(closing <-chan struct{}) bool {
 	if w.next == nil {
 		select {
@@ -146,7 +144,7 @@ func (w *worker) wait(closing <-chan struct{}) bool {
 	return w.next != nil
 }
 
-// poll reports whether there is a call, without blocking.
+// poll reports whether a call is available, without blocking.
 func (w *worker) poll() bool {
 	if w.next == nil {
 		select {
@@ -168,7 +166,7 @@ func (w *worker) grow(accept func(*Call) bool) []*Call {
 	return slices.Clip(w.batch[start:])
 }
 
-// finish wakes the callers of the batch, and empties it.
+// finish wakes the batch's callers and resets the batch.
 func (w *worker) finish() {
 	for _, call := range w.batch {
 		close(call.done)

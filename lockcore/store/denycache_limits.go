@@ -6,9 +6,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// This file finds out whom a refusal applies to, and for how long.
+// This file determines the scope and duration of a refusal.
 
-// earliestWindowEnd returns when the first of a decision's windows ends. From then on, its counts are out of date.
+// earliestWindowEnd returns when the first of a decision's windows ends, after which its counts are stale.
 func earliestWindowEnd(charge *ratelimit.Charge, d *Decision) time.Time {
 	first := d.Quota.Reset
 	for _, limit := range charge.Limits.All {
@@ -31,7 +31,7 @@ func hasFullWindow(charge *ratelimit.Charge, refusal *ratelimit.Result) bool {
 	return isMinuteFull || refusal.OverCallerLimit()
 }
 
-// isOverCallerLimit reports whether a limit per caller is among the reasons for a refusal.
+// isOverCallerLimit reports whether a per-caller limit is among the reasons for a refusal.
 func isOverCallerLimit(charge *ratelimit.Charge, refusal *ratelimit.Result) bool {
 	for i, limit := range charge.Limits.All {
 		if limit.Scope == ratelimit.PerCaller && refusal.Counts.At(i) >= limit.Max {
@@ -41,7 +41,7 @@ func isOverCallerLimit(charge *ratelimit.Charge, refusal *ratelimit.Result) bool
 	return refusal.OverCallerLimit()
 }
 
-// withoutCallerCounts returns the part of a result that is true for all callers.
+// withoutCallerCounts returns the part of a result that applies to all callers.
 func withoutCallerCounts(charge *ratelimit.Charge, r *ratelimit.Result) ratelimit.Result {
 	counts := make([]int64, charge.Limits.Len())
 	for i, limit := range charge.Limits.All {

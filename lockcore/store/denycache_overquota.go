@@ -12,15 +12,15 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// overQuotaTracker tracks, for one project and one minute, the requests that the store may still admit although the
-// project is over its quota. One instance tracks either renewals and releases, or polls. It keeps a runaway worker from
-// flooding the store, and from using up the reserve that the other holders need.
+// overQuotaTracker tracks requests that the store may still admit when a project is over its quota. Each tracker covers
+// one project for one minute, and handles either polls or renewals and releases. It keeps a runaway worker from
+// flooding the store or exhausting the reserve that other holders need.
 type overQuotaTracker struct {
 	mu sync.Mutex
-	// refused has the time of each refusal. The store refuses a request whose sender doesn't hold the lock. A waiter
-	// can still get the lock in this minute, at any gateway, so a refusal is only believed for recheckPause.
+	// refused records when the store refused each request, as it does if the sender doesn't hold the lock. A waiter
+	// could still get the lock through any gateway during this minute, so an entry is trusted only for recheckInterval.
 	refused map[overQuotaKey]time.Time
-	renewed map[overQuotaKey]*renewals // leases that have used the reserve; the size of the reserve bounds their number
+	renewed map[overQuotaKey]*renewals // leases that have used the reserve; bounded by the reserve's size
 	nextAt  time.Time                  // earliest time for the next request, once refused is full
 }
 
@@ -38,13 +38,13 @@ type renewals struct {
 }
 
 const (
-	// maxRefused is how many refused requests are remembered. Having more means a flood of requests with ever new lock
-	// tokens. Only the store can tell the real holders from those, so requests are then slowed down, but not refused.
+	// maxRefused is the maximum number of refused requests to track. Reaching it indicates a flood of distinct lock
+	// tokens. Only the store can tell which belong to real holders, so requests are then throttled rather than refused.
 	maxRefused        = 1000
-	overQuotaInterval = time.Millisecond // time between two requests that are slowed down
+	overQuotaInterval = time.Millisecond // spacing between throttled requests
 	maxOverQuotaDelay = 500 * time.Millisecond
 
-	// freeRenewals is how often a lease may use the reserve before it only gets the renewals that it needs.
+	// freeRenewals is how many times a lease may use the reserve before it's limited to one renewal every TTL/3.
 	freeRenewals = 60
 )
 
@@ -62,8 +62,8 @@ func mayPassOverQuota(charge ratelimit.Charge, c lockcore.Command) bool {
 
 func overQuotaKeyOf(c lockcore.Command) overQuotaKey { return overQuotaKey{c.Op, c.Key, c.Owner} }
 
-// takeShare counts a request, and reports whether it's within its lease's share of the reserve. The share is
-// freeRenewals renewals, and after those one renewal per third of the TTL.
+// takeShare counts a request and reports whether it fits within its lease's share of the reserve. A lease gets
+// freeRenewals renewals, then one every TTL/3.
 func (t *overQuotaTracker) takeShare(command lockcore.Command) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -81,24 +81,24 @@ func (t *overQuotaTracker) takeShare(command lockcore.Command) bool {
 	return true
 }
 
-// wasRefused reports whether the store has recently refused this request. After each recheckPause, it reports false
-// once, so that one request asks the store again.
+// wasRefused reports whether the store recently refused this request. It returns false once per recheckInterval, so
+// that one request checks with the store again.
 func (t *overQuotaTracker) wasRefused(command lockcore.Command) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	since, refused := t.refused[overQuotaKeyOf(command)]
 	if refused && time.Since(since) >= recheckInterval {
-		command.Key = strings.Clone(command.Key) // the map keeps this string, even when it overwrites an entry
+		command.Key = strings.Clone(command.Key) // the map retains the new key even when overwriting an entry
 		t.refused[overQuotaKeyOf(command)] = time.Now()
 		return false
 	}
 	return refused
 }
 
-// delay returns how long a request has to wait before it goes to the store. It's 0 until maxRefused requests have been
-// refused; from then on, requests are spaced by overQuotaInterval. The delay takes at most a quarter of the time until the
-// deadline of ctx, which leaves the rest to the store.
+// delay returns how long to hold a request before sending it to the store. It returns 0 until maxRefused requests have
+// been refused, then spaces requests overQuotaInterval apart. To leave the store enough time, the delay is capped at a
+// quarter of the time remaining in ctx.
 func (t *overQuotaTracker) delay(ctx context.Context) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -115,7 +115,7 @@ func (t *overQuotaTracker) delay(ctx context.Context) time.Duration {
 	return delay
 }
 
-// record notes what the store decided about a request.
+// record updates the tracker with the store's decision on a request.
 func (t *overQuotaTracker) record(command lockcore.Command, admitted bool) {
 	// Copy the key, so that the maps don't keep the whole request in memory.
 	command.Key = strings.Clone(command.Key)

@@ -22,7 +22,7 @@ type Guard = CircuitBreaker
 // Deprecated: Use [NewCircuitBreaker].
 func NewGuard(s Store, timeout time.Duration) *Guard { return NewCircuitBreaker(s, timeout) }
 
-// Exhausted refuses projects over their quota from memory.
+// Exhausted refuses requests from over-quota projects without contacting the store.
 //
 // Deprecated: Use [DenyCache].
 type Exhausted = DenyCache

@@ -7,21 +7,21 @@ import (
 	"github.com/google/uuid"
 )
 
-// Opener opens a store for one gateway. The package of each store has a function that returns one.
+// Opener opens a store for one gateway. Each store package provides a function that returns an Opener.
 type Opener func(Options) (Store, error)
 
-// Options are what a gateway gives to the store that it opens. An opener that wraps another one passes them on.
+// Options holds the settings that a gateway passes to an Opener. An Opener that wraps another must pass them on.
 type Options struct {
 	Timeout  time.Duration                       // time limit for one decision
-	Released func(project uuid.UUID, key string) // called for a released lock that requests wait for
+	Released func(project uuid.UUID, key string) // called when a lock with waiters is released
 	Logger   *slog.Logger
 
-	// Reserved is called by a LineKeeper when it keeps a lock for a waiter, and when a release has ended a wait; see
-	// lockcore.Command.Waiter. The waiter's requests then have to ask the store. If Reserved is nil, Released is called
-	// instead.
+	// Reserved is called by a LineKeeper when it reserves a lock for a waiter or when a release ends a wait; see
+	// lockcore.Command.Waiter. The waiter's requests should then query the store. If Reserved is nil, Released is
+	// called instead.
 	Reserved func(project uuid.UUID, key, waiter string)
 
-	// RateLimits takes the opener of GATEWAY_RATE_LIMIT_STORE, which the gateway calls once the lock store is open. The
-	// opener of stores.FromSettings hands it over, and a store itself ignores this field. It may be nil.
+	// RateLimits, if non-nil, registers the Opener for GATEWAY_RATE_LIMIT_STORE, which the gateway opens after the lock
+	// store. It's called by the Opener that stores.FromSettings returns. Store implementations ignore this field.
 	RateLimits func(Opener)
 }

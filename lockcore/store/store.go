@@ -1,17 +1,17 @@
-// Package store defines [Store], for authors of lock stores. An application only has to choose one,
-// with At of package boltstore, redisstore or pgstore.
+// Package store defines the [Store] interface that lock stores implement. An application only needs to choose an
+// implementation by calling boltstore.At, redisstore.At or pgstore.At.
 //
-// For each request a store applies two rules in one transaction: ratelimit.Take
-// counts the request, then lockcore.Step runs its command. Package boltstore keeps
-// locks in a local file, redisstore in Redis, and pgstore in PostgreSQL. To add another, implement
-// [Store] with [Apply] and test it with storetest.Run.
+// A store handles each request in one transaction: ratelimit.Take counts the request, then lockcore.Step runs its
+// command. Package boltstore keeps locks in a local file, redisstore in Redis, and pgstore in PostgreSQL. To add
+// another backend, implement [Store] using [Apply] and test it with storetest.Run.
 //
-// A store of your own applies caller_requests_per_day only if it saves ratelimit.Windows.Day. Implement [DayKeeper] to
-// say that it does, or the gateway warns about that limit. [LimitKeeper] is the same for limits with other periods.
-// A type that wraps a store has to implement [Wrapper], so that the gateway finds the store's history and metrics.
+// A custom store enforces caller_requests_per_day only if it saves ratelimit.Windows.Day. Implement [DayKeeper] to
+// declare that it does; otherwise the gateway warns about that limit. [LimitKeeper] does the same for limits with other
+// periods. A type that wraps a store must implement [Wrapper] so that the gateway can find the store's history and
+// metrics.
 //
-// This package also has the parts that stores share: a [Batcher] that groups concurrent calls,
-// a [CircuitBreaker] for outages, and a [DenyCache] for projects over their quota.
+// This package also provides components that stores share: a [Batcher] that groups concurrent calls, a [CircuitBreaker]
+// for outages, and a [DenyCache] for over-quota projects.
 package store
 
 import (
@@ -29,18 +29,17 @@ import (
 
 // Store decides lock requests. Implementations are safe for concurrent use.
 type Store interface {
-	// Decide counts one request and, if the quota admits it, runs the command. Both
-	// happen atomically, at one time of the store's clock. When Decide returns, the
-	// result is as durable as the store can make it. A charge with a block, or one that isn't plain
-	// (see Charge.IsPlain), always comes with lockcore.NoOp.
+	// Decide counts one request and, if the quota admits it, runs the command. Both happen atomically, at a single
+	// instant on the store's clock. When Decide returns, the result is as durable as the store can make it. If the
+	// charge counts or returns a block of requests, or isn't plain (see Charge.IsPlain), the command is always
+	// lockcore.NoOp.
 	//
-	// When a lock is released while a request waits for it, at any gateway, the store calls the
-	// function that it was opened with, at all gateways.
+	// If a lock is released while a request is waiting for it at any gateway, the store invokes the callback from its
+	// Options on every gateway.
 	//
-	// A refused request is a Decision, not an error. An error means that the store
-	// could not decide. It wraps ErrNotApplied if nothing was changed, or ErrUnknown
-	// if the command may have been applied. Decide never sends a command again that
-	// may have been applied, and it returns soon after ctx is done.
+	// A refused request is a Decision, not an error. An error means that the store could not decide. It wraps
+	// ErrNotApplied if nothing was changed, or ErrUnknown if the command may have been applied. Decide never retries a
+	// command that may have been applied, and it returns soon after ctx is done.
 	Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (Decision, error)
 
 	// Ping returns an error unless the store can decide requests and won't lose leases.
@@ -50,18 +49,18 @@ type Store interface {
 	Close() error
 }
 
-// Freer is a Store that can free all locks of a project, for operators. Workers of the project that are still running
-// would lose their locks, so stop them first.
+// Freer is a Store that lets operators free all of a project's locks. Stop the project's workers first, since any that
+// are still running lose their locks.
 type Freer interface {
-	// FreeAll returns how many locks were held.
+	// FreeAll frees all of the project's locks and returns how many were held.
 	FreeAll(ctx context.Context, project uuid.UUID) (freed int64, err error)
 }
 
 // Split is a Store whose parts fail independently, like the primaries of a Redis cluster.
 type Split interface {
 	Store
-	// Part returns the store that keeps the records of a project. It doesn't block, and
-	// returns the same pointer for all projects of a part.
+	// Part returns the store that holds a project's records. It doesn't block, and it returns the same pointer for all
+	// projects in the same part.
 	Part(project uuid.UUID) Store
 }
 
@@ -70,18 +69,18 @@ type Decision struct {
 	At    time.Time // time of the decision on the store's clock
 	Quota ratelimit.Result
 	Lease lockcore.Result // zero if the quota was exceeded
-	Ended lockcore.Result // the lease that a release or force release ended, as a read showed it; zero if the lock was free
-	Page  *Page           // the result of a lockcore.List that the quota has admitted; otherwise nil
+	Ended lockcore.Result // the lease ended by a release or force release, in the form of a read; zero if the lock was free
+	Page  *Page           // result of an admitted lockcore.List; otherwise nil
 	Turn  lockcore.Turn   // zero unless the store is a LineKeeper
 
-	// Mark is the mark of a scheduled job. It's zero unless the command has a lockcore.Job and the store supports that.
-	// For an acquire, it's the mark as a read shows it. For a release, it's the mark that records the success, with the
-	// verdict Granted if the mark is new, and Observed otherwise.
+	// Mark is a scheduled job's mark. It's zero unless the command sets lockcore.Job and the store supports jobs. For
+	// an acquire, it's the result of reading the mark. For a release, it's the mark that records the success, and its
+	// verdict is Granted if the mark is new and Observed otherwise.
 	Mark lockcore.Result
 }
 
-// Page is a part of the locks that a project holds, in the order of their keys. It may have fewer
-// locks than the limit, or none, even if there are more pages.
+// Page is one page of a project's held locks, sorted by key. It may contain fewer locks than the limit, or none at all,
+// even if more pages follow.
 type Page struct {
 	Locks []Lock
 	Next  string // the Command.After that selects the next page; empty on the last page
@@ -94,30 +93,29 @@ type Lock struct {
 }
 
 var (
-	// ErrNotApplied means that the store has not changed anything.
+	// ErrNotApplied means that the store didn't change anything.
 	ErrNotApplied = errors.New("not applied by the store")
-	// ErrCorrupt means that a record of this project is damaged. The store itself is fine.
+	// ErrCorrupt means that one of this project's records is corrupt. The store itself is healthy.
 	ErrCorrupt = errors.New("corrupt record")
-	// ErrFull is an ErrNotApplied: the store has no memory for a new lease. All other
-	// commands still work.
+	// ErrFull means that the store has no space for a new lease. All other commands still work. It wraps ErrNotApplied.
 	ErrFull = fmt.Errorf("%w: store is full", ErrNotApplied)
-	// ErrSlotMigrating is an ErrNotApplied: this project's records are being moved to
-	// another node. The store itself is fine.
+	// ErrSlotMigrating means that this project's records are being moved to another node. The store itself is healthy.
+	// It wraps ErrNotApplied.
 	ErrSlotMigrating = fmt.Errorf("%w: slot is migrating", ErrNotApplied)
-	// ErrIsolated marks an error that isn't an outage, because the store still decides other requests.
-	// A store wraps it together with ErrNotApplied or ErrUnknown.
+	// ErrIsolated marks an error that isn't an outage, because the store is still serving other requests. Stores wrap
+	// it together with ErrNotApplied or ErrUnknown.
 	ErrIsolated = errors.New("the store still decides other requests")
-	// ErrDown is an ErrNotApplied: the circuit breaker is open, so the store was not asked.
+	// ErrDown means that the circuit breaker is open, so the request never reached the store. It wraps ErrNotApplied.
 	ErrDown = fmt.Errorf("%w: store is down", ErrNotApplied)
-	// ErrGone is returned by Ping: this part of a Split store has no projects any more.
+	// ErrGone is returned by Ping when a part of a Split store no longer holds any projects.
 	ErrGone = errors.New("this part of the store has no projects any more")
 	// ErrUnknown means that the command may or may not have been applied.
 	ErrUnknown = errors.New("may or may not have been applied by the store")
 )
 
-// Probe implements Ping for stores. It acquires a lock, so it fails whenever a real acquire would. project must be
-// reserved for probes, as uuid.Nil is; see [IsProbe]. Probe then releases the lock. Otherwise the next probe would only
-// extend the lease, which even a full store allows.
+// Probe is a helper for implementing Ping. It acquires a lock, so it fails whenever a real acquire would. It then
+// releases the lock, because otherwise the next probe would merely extend the lease, which even a full store allows.
+// project must be an ID reserved for probes, such as uuid.Nil; see [IsProbe].
 func Probe(ctx context.Context, s Store, project uuid.UUID) error {
 	charge := ratelimit.Charge{Project: project, Limit: math.MaxInt32}
 	command := lockcore.Command{Op: lockcore.Acquire, Key: "ping", Owner: uuid.Max, TTL: lockcore.MinTTL}

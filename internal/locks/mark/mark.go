@@ -1,9 +1,9 @@
-// Package mark describes the marks of scheduled jobs.
+// Package mark defines the key and holder formats of marks, which record a scheduled job's last success.
 //
-// A mark records a job's last success. After a job has succeeded under the lock NAME, the lease NAME.done is acquired
-// and left to expire. To the store, that's a lease like any other. But no work runs under it, so it isn't shown as
-// held, and its expiry isn't a sign of a crash. Its holder names the worker and the start of the run, as in
-// "cron-2 (started 2026-12-17T02:00:04.120Z)".
+// When a job succeeds under the lock NAME, a lease on NAME.done is acquired and left to expire. The store treats it
+// like any other lease. However, no work runs under it, so it isn't shown as held and its expiry doesn't indicate a
+// crash. Its holder field contains the worker's name and the run's start time, as in "cron-2 (started
+// 2026-12-17T02:00:04.120Z)".
 package mark
 
 import (
@@ -11,10 +11,10 @@ import (
 	"time"
 )
 
-// Suffix turns the name of a job's lock into the name of its mark.
+// Suffix is appended to a job's lock key to form the key of its mark.
 const Suffix = ".done"
 
-// MaxOverdue is the longest time that a job may allow between two successes before it counts as overdue.
+// MaxOverdue is the upper limit on a job's overdue threshold, which is the time allowed between two successes.
 const MaxOverdue = 400 * 24 * time.Hour
 
 const (
@@ -28,13 +28,13 @@ func Is(key string) bool { return strings.HasSuffix(key, Suffix) }
 // JobOf returns the name of the job, given the key of its mark.
 func JobOf(key string) string { return strings.TrimSuffix(key, Suffix) }
 
-// Holder returns the holder of a mark. It shortens the name of the worker if necessary.
+// Holder formats a mark's holder field, truncating the worker's name if necessary.
 func Holder(worker string, started time.Time) string {
 	start := " " + startPrefix + started.UTC().Format("2006-01-02T15:04:05.000Z") + ")"
 	return worker[:min(len(worker), maxHolder-len(start))] + start
 }
 
-// By returns the worker that did the job, given a mark's holder.
+// By extracts the worker's name from a mark's holder field.
 func By(holder string) string {
 	if i := strings.LastIndex(holder, startPrefix); i >= 0 {
 		return strings.TrimSpace(holder[:i])
@@ -42,7 +42,7 @@ func By(holder string) string {
 	return holder
 }
 
-// Started returns when the run began, given a mark's holder. If the holder names no valid start, it returns ended.
+// Started extracts the run's start time from a mark's holder field. It returns ended if there is no valid start time.
 func Started(holder string, ended time.Time) time.Time {
 	i := strings.LastIndex(holder, startPrefix)
 	if i < 0 {
@@ -56,6 +56,6 @@ func Started(holder string, ended time.Time) time.Time {
 	return started
 }
 
-// IsStart reports whether a time can be the start of a run. It must be in the years 1970 to 9999 in UTC, so that the
-// holder can state it with a four-digit year.
+// IsStart reports whether t is a valid start time for a run. Its UTC year must be between 1970 and 9999, because the
+// holder field uses a four-digit year.
 func IsStart(t time.Time) bool { return t.Unix() >= 0 && t.UTC().Year() <= 9999 }

@@ -1,6 +1,6 @@
-// Package slots names the locks that let several workers hold one key.
+// Package slots defines the lock keys behind semaphores, which let several workers hold one key.
 //
-// An acquire of "build" with 3 slots takes one of the ordinary locks "build.slot-1" to "build.slot-3".
+// Acquiring "build" with 3 slots takes one of the ordinary locks "build.slot-1" through "build.slot-3".
 package slots
 
 import (
@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Max is the highest number of a slot.
+// Max is the highest slot number.
 const Max = 100
 
 const infix = ".slot-"
@@ -21,10 +21,10 @@ func Key(base string, slot int) string {
 	return base + infix + strconv.Itoa(slot)
 }
 
-// Prefix returns what the lock keys of all slots start with.
+// Prefix returns the common prefix of base's slot keys.
 func Prefix(base string) string { return base + infix }
 
-// Split is the inverse of Key. If the key isn't that of a slot, it returns the key itself and 0.
+// Split is the inverse of Key. If key doesn't refer to a slot, it returns key and 0.
 func Split(key string) (base string, slot int) {
 	i := strings.LastIndex(key, infix)
 	if i < 1 {
@@ -39,13 +39,13 @@ func Split(key string) (base string, slot int) {
 	return key[:i], int(number)
 }
 
-// Range is the set of locks that a request may take. It also determines the line in which the request waits.
+// Range is the set of locks that can satisfy a request. It also determines which wait queue the request joins.
 type Range struct {
 	Base        string
-	First, Last int // the first and the last slot; both are 0 for a lock that isn't a slot
+	First, Last int // inclusive slot range; both are 0 for a plain lock
 }
 
-// RangeOf returns the range of a request for a key. count is the number of slots that it asks for, or 0.
+// RangeOf returns the Range for a request on key. count is the number of slots that the request specifies, or 0.
 func RangeOf(key string, count int) Range {
 	if count > 0 {
 		return Range{Base: key, First: 1, Last: count}
@@ -54,8 +54,8 @@ func RangeOf(key string, count int) Range {
 	return Range{Base: base, First: slot, Last: slot}
 }
 
-// Line returns the name of the line. All slots of a base share one line. Its name isn't a valid lock key, so it can't
-// collide with the line of another lock.
+// Line returns the name of the wait queue. All slots of a base key share one queue, whose name isn't a valid lock key
+// and so can't collide with another lock's queue.
 func (r Range) Line() string {
 	if r.First == 0 {
 		return r.Base

@@ -15,13 +15,13 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Parameters of store benchmarks.
+// Store benchmark parameters.
 const (
 	BenchCallers = 64
 	BenchLimit   = 1_000_000_000
 )
 
-// Bench measures 64 parallel callers that acquire 10,000 locks, one after the other.
+// Bench measures acquires by 64 concurrent callers cycling through 10,000 locks.
 func Bench(b *testing.B, s store.Store) {
 	charge := ratelimit.Charge{Project: uuid.New(), Limit: BenchLimit}
 	var next atomic.Int64
@@ -49,7 +49,7 @@ func Callers(b *testing.B, do func() error) {
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "ops/s")
 }
 
-// BenchList measures a page of the list, for a project with ten locks and one with 100,000.
+// BenchList measures listing one page of locks, in projects with 10 and 100,000 locks.
 func BenchList(b *testing.B, s store.Store) {
 	for _, locks := range []int{10, 100_000} {
 		charge := ratelimit.Charge{Project: uuid.New(), Limit: BenchLimit}

@@ -1,6 +1,5 @@
-// Package storetest is the conformance suite for authors of stores: call [Run] from a test.
-// [StepCases] and [TakeCases] are the cases that both the Go and the Lua version of a rule must
-// pass.
+// Package storetest is the conformance suite for store implementations. To use it, call [Run] from a test. [StepCases]
+// and [TakeCases] load the cases that both the Go and Lua versions of the lease and quota logic must pass.
 package storetest
 
 import (
@@ -16,8 +15,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// T is the start time of tests, in the year 2112. Its microseconds are above 2^52, which reveals lost digits. It's also
-// so far ahead that Redis, whose own clock shows the real time, doesn't expire any record during a test.
+// T is the time at which tests start, in the year 2112. In microseconds it exceeds 2^52, which exposes any loss of
+// precision. It's also far enough in the future that Redis, which expires keys by the real time, never expires a record
+// during a test.
 var T = time.UnixMicro(1 << 52).Add(time.Minute).Truncate(time.Minute).UTC()
 
 // Lock tokens for tests.
@@ -26,14 +26,14 @@ var (
 	Other = uuid.MustParse("22222222-2222-4222-8222-222222222222")
 )
 
-// Held returns a lease of Me that is held at now.
+// Held returns a lease that Me holds at the given time.
 func Held(now time.Time) lockcore.Lease {
 	return lockcore.Lease{
 		Owner: Me, FencingToken: 1, ExpiresAt: now.Truncate(time.Millisecond).Add(time.Minute), AcquiredAt: now.Truncate(time.Millisecond),
 	}
 }
 
-// StepCase is one case of lockcore/testdata/step.json.
+// StepCase is a test case from lockcore/testdata/step.json.
 type StepCase struct {
 	Name    string
 	Now     time.Time
@@ -43,7 +43,7 @@ type StepCase struct {
 	Result  lockcore.Result
 }
 
-// TakeCase is one case of ratelimit/testdata/window.json.
+// TakeCase is a test case from ratelimit/testdata/window.json.
 type TakeCase struct {
 	Name     string
 	Now      time.Time
@@ -73,7 +73,7 @@ type (
 		Name, Op, Holder string
 		Micro, TTL       int64
 		Queued           bool
-		Match            *int64 // fencing token of the only lease to free
+		Match            *int64 // fencing token that a force release must match
 		Want             struct {
 			Verdict        string
 			Fence, Expires *int64
@@ -95,7 +95,7 @@ type (
 	}
 )
 
-// StepCases reads test cases for the lease rule.
+// StepCases reads test cases for lockcore.Step.
 func StepCases(t *testing.T, path string) []StepCase {
 	t.Helper()
 	var cases []StepCase
@@ -130,7 +130,7 @@ func StepCases(t *testing.T, path string) []StepCase {
 		}
 
 		if j.Want.Expires != nil {
-			// The lease that the caller sees is the current one.
+			// The result describes the lease as it is after the command.
 			c.Result.FencingToken = fence(*j.Want.Fence)
 			c.Result.ExpiresAt = millis(*j.Want.Expires)
 			c.Result.AcquiredAt = c.After.Lease.AcquiredAt
@@ -145,7 +145,7 @@ func StepCases(t *testing.T, path string) []StepCase {
 	return cases
 }
 
-// TakeCases reads test cases for the quota rule.
+// TakeCases reads test cases for ratelimit.Take.
 func TakeCases(t *testing.T, path string) []TakeCase {
 	t.Helper()
 	var cases []TakeCase

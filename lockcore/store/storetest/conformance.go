@@ -17,21 +17,20 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Harness is an empty store to be tested.
+// Harness holds an empty store under test.
 type Harness struct {
 	Store  store.Store
-	SetNow func(time.Time) // sets the store's clock, which then stands still
+	SetNow func(time.Time) // freezes the store's clock at the given time
 
 	released chan string
 }
 
-// NewHarness returns a Harness. The store must call the harness's Report for each released lock that a request waits
-// for.
+// NewHarness returns a Harness for s. The store must call Report whenever a lock with waiters is released.
 func NewHarness(s store.Store, setNow func(time.Time)) Harness {
 	return Harness{Store: s, SetNow: setNow, released: make(chan string, 1)}
 }
 
-// Report notes that a lock was released.
+// Report records that a lock was released.
 func (h Harness) Report(_ uuid.UUID, key string) {
 	select {
 	case h.released <- key:
@@ -39,7 +38,7 @@ func (h Harness) Report(_ uuid.UUID, key string) {
 	}
 }
 
-// Run tests that a store does what store.Store says. Each test calls open.
+// Run tests that a store satisfies the store.Store contract. It calls open once per test.
 func Run(t *testing.T, open func(t *testing.T) Harness) {
 	runAll(t, open, []test{
 		{"phases of a lease", testPhases},
@@ -79,7 +78,7 @@ func runAll(t *testing.T, open func(t *testing.T) Harness, tests []test) {
 	}
 }
 
-// driver calls the store in one test.
+// driver sends one test's commands to the store.
 type driver struct {
 	Harness
 	t       *testing.T
@@ -142,7 +141,7 @@ func testPhases(t *testing.T, d *driver) {
 		t.Fatalf("expires at %v, want %v", first.ExpiresAt, want)
 	}
 
-	d.at(ttl - lockcore.Margin - time.Microsecond) // the last moment of the phase held
+	d.at(ttl - lockcore.Margin - time.Microsecond) // the last instant of the held phase
 	again := d.expect(lockcore.Extended, lockcore.Acquire, Me, 2*ttl)
 	renewed := d.expect(lockcore.Extended, lockcore.Renew, Me, ttl)
 	if again.FencingToken != first.FencingToken || renewed.FencingToken != first.FencingToken {
@@ -150,7 +149,7 @@ func testPhases(t *testing.T, d *driver) {
 	}
 
 	e := renewed.ExpiresAt.Sub(T)
-	for _, at := range []time.Duration{e - lockcore.Margin, e - time.Microsecond, e, e + lockcore.Grace - time.Microsecond} { // the phases closing and grace
+	for _, at := range []time.Duration{e - lockcore.Margin, e - time.Microsecond, e, e + lockcore.Grace - time.Microsecond} { // the closing and grace phases
 		d.at(at)
 		d.expect(lockcore.OwnershipLost, lockcore.Acquire, Me, ttl)
 		d.expect(lockcore.OwnershipLost, lockcore.Renew, Me, ttl)
@@ -200,7 +199,7 @@ func testTakeover(_ *testing.T, d *driver) {
 	}
 
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
-	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl) // the last lease was released, so this is no takeover
+	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl) // not a takeover, because the last lease was released
 }
 
 func testFencing(t *testing.T, d *driver) {
@@ -363,7 +362,7 @@ func testLeaseLimit(t *testing.T, d *driver) {
 	d.at(time.Second + ttl + lockcore.Grace)
 	acquire("b", lockcore.Granted, 1)
 
-	for i := range 50 { // ended leases don't count, nor do their records pile up
+	for i := range 50 { // expired leases must not count or accumulate
 		d.at(time.Duration(i+2) * time.Minute)
 		acquire(fmt.Sprint(i), lockcore.Granted, 1)
 	}
@@ -473,7 +472,7 @@ func testReleased(t *testing.T, d *driver) {
 		if got := d.run(ratelimit.Charge{Project: d.project, Limit: d.limit}, wait); got.Lease.Verdict != lockcore.LockHeld {
 			t.Fatalf("%v, want the lock to be held", got.Lease.Verdict)
 		}
-		d.expect(lockcore.Extended, lockcore.Renew, Me, ttl) // a renewal must keep the note that a request waits
+		d.expect(lockcore.Extended, lockcore.Renew, Me, ttl) // a renewal must preserve the flag that a request is waiting
 		d.expect(lockcore.Released, lockcore.Release, Me, 0)
 
 		select {
@@ -525,7 +524,7 @@ func testCanceledContext(t *testing.T, d *driver) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 
-	for range 50 { // the store may be faster than the context
+	for range 50 { // the store may respond before it notices the cancellation
 		_, err := d.Store.Decide(ctx, ratelimit.Charge{Project: d.project, Limit: 1000}, lockcore.Command{Op: lockcore.NoOp})
 		if err == nil {
 			continue

@@ -12,9 +12,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// RunCounting tests the limit per caller and day, and requests that are counted ahead. Each test calls open, which
-// returns the store of each gateway: several with the same data, or one if gateways can't share it. If that is a
-// store.LimitKeeper, it also tests lists of limits.
+// RunCounting tests per-caller daily limits and counting requests in advance. For a store.LimitKeeper, it also tests
+// Charge.Limits. Each test calls open, which returns one Harness per gateway: several backed by the same data, or just
+// one if the store can't be shared.
 func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 	for name, run := range map[string]func(*testing.T, *gateways){
 		"a caller's day":                  testDay,
@@ -39,7 +39,7 @@ func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 // midnight is the start of the first UTC day after T.
 var midnight = time.Date(T.Year(), T.Month(), T.Day()+1, 0, 0, 0, 0, time.UTC)
 
-// gateways counts the forwarded requests of one project, each at the next gateway.
+// gateways counts one project's forwarded requests, distributing them round-robin across the gateways.
 type gateways struct {
 	drivers []*driver
 	project uuid.UUID
@@ -119,7 +119,7 @@ func testParallelDays(t *testing.T, g *gateways) {
 	callers := [...]uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
 	for _, c := range []struct {
 		at   time.Duration // time since midnight
-		want int64         // requests that are admitted for each caller
+		want int64         // requests admitted per caller
 	}{
 		{-time.Minute - time.Microsecond, 5},
 		{-time.Microsecond, 2},
@@ -175,7 +175,8 @@ func testDayCallers(t *testing.T, g *gateways) {
 	}
 }
 
-// testBlock shows that a store keeps what the rule returns. The rule's own cases are in ratelimit/testdata/window.json.
+// testBlock checks that the store saves the counter when a block is counted or returned. The algorithm itself is
+// covered by ratelimit/testdata/window.json.
 func testBlock(t *testing.T, g *gateways) {
 	const limit = 1_000_000
 	g.setNow(T)

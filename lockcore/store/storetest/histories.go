@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// model is the simplest correct store: the two rules and three maps.
+// model is a minimal reference store that applies the quota and lease logic to three maps.
 type model struct {
 	windows map[uuid.UUID]ratelimit.Windows
 	fences  map[uuid.UUID]int64
@@ -59,9 +59,9 @@ func (m *model) list(project uuid.UUID, prefix string, now time.Time) *store.Pag
 	return page
 }
 
-// testRandomHistories runs random commands on the store and on the model, and compares
-// the results. Between commands it moves the clock, mostly to the boundaries of phases.
-// It also checks that tokens never decrease, whatever the rules say.
+// testRandomHistories runs random commands against the store and the model and compares the results. Between commands
+// it advances the clock, mostly to phase boundaries. Independently of the model, it checks that fencing tokens never
+// decrease.
 func testRandomHistories(t *testing.T, d *driver) {
 	d.limit = 30
 	moves := []time.Duration{

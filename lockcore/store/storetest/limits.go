@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// limitTests are the part of RunCounting for a store.LimitKeeper. They hold the rule in Go and in Lua together.
+// limitTests are the RunCounting tests for a store.LimitKeeper. They check that the Go and Lua versions agree.
 var limitTests = map[string]func(*testing.T, *gateways){
 	"a request counts in all of its windows or in none": testAllOrNone,
 	"a caller and a route share a minute":               testCallerAndRoute,
@@ -54,7 +54,7 @@ func testAllOrNone(t *testing.T, g *gateways) {
 		caller   uuid.UUID
 		limits   ratelimit.Limits
 		admitted bool
-		used     []int64 // the project's minute, which allows 4, and then the list
+		used     []int64 // the project's per-minute count (limit 4), then one count per entry in limits
 	}{
 		{"first request", 0, Me, usual, true, []int64{1, 1, 1, 1}},
 		{"last request of the second", 0, Me, usual, true, []int64{2, 2, 2, 2}},
@@ -135,7 +135,7 @@ func testPeriodCallers(t *testing.T, g *gateways) {
 		}
 	}
 
-	// Leave space for one count. Each of these callers takes 33.
+	// Leave space for exactly one more counter. Each of these callers uses 33.
 	many := make([]ratelimit.Limit, 33)
 	for i := range many {
 		many[i] = perCaller(9, period)

@@ -21,7 +21,7 @@ var markTests = []test{
 
 const markHolder = "cron-2 (started 2026-12-17T02:00:04.120Z)"
 
-// job runs a command of the job "key", in a project that may have only one lease, and has a reserve of one request.
+// job runs a command for the job "key", with a lease limit of one and a reserve of one request.
 func (d *driver) job(op lockcore.Op, owner uuid.UUID, ago time.Duration) store.Decision {
 	d.t.Helper()
 	return d.run(ratelimit.Charge{Project: d.project, Limit: d.limit, Reserve: 1}, lockcore.Command{
@@ -30,7 +30,7 @@ func (d *driver) job(op lockcore.Op, owner uuid.UUID, ago time.Duration) store.D
 	})
 }
 
-// expectMark checks that a read shows this mark, whatever its verdict.
+// expectMark checks that reading the mark returns want, ignoring want.Verdict.
 func (d *driver) expectMark(want lockcore.Result) {
 	d.t.Helper()
 	want.Verdict = lockcore.Observed

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// lineModel is the simplest correct store with lines, for one project.
+// lineModel is a minimal single-project reference store with wait queues.
 type lineModel struct {
 	quota  ratelimit.Windows
 	fence  int64
@@ -44,8 +44,7 @@ func (m *lineModel) decide(charge ratelimit.Charge, command lockcore.Command, no
 	return o.Decision
 }
 
-// drawLineCommand returns one of the clients, and a random command for it. A client may ask again with the ticket that
-// it has.
+// drawLineCommand picks a client and a random command for it. The command may reuse the client's current ticket.
 func drawLineCommand(r *rapid.T, clients []*poller, key string) (*poller, lockcore.Command) {
 	client := rapid.SampledFrom(clients).Draw(r, "client")
 	c := client.command
@@ -85,7 +84,7 @@ func drawLineCommand(r *rapid.T, clients []*poller, key string) (*poller, lockco
 	return client, drawJob(r, c)
 }
 
-// drawJob turns some of the commands into commands of a scheduled job.
+// drawJob randomly turns some commands into scheduled job commands.
 func drawJob(r *rapid.T, c lockcore.Command) lockcore.Command {
 	canBeJob := c.Slots == 0 && c.Owner != uuid.Nil && (c.Op == lockcore.Acquire || c.Op == lockcore.Release)
 	if canBeJob && rapid.IntRange(0, 2).Draw(r, "job") == 2 {
@@ -98,8 +97,8 @@ func drawJob(r *rapid.T, c lockcore.Command) lockcore.Command {
 	return c
 }
 
-// testRandomLines compares the store with the model. Whatever the rule says, it also checks that no lock is granted while
-// another client may believe that it has it.
+// testRandomLines compares the store with the model. Independently of the model, it checks that a lock is never granted
+// while another client may still believe it holds the lock.
 func testRandomLines(t *testing.T, d *driver) {
 	moves := []time.Duration{
 		0, 0, 0, 0, time.Microsecond, 10 * time.Millisecond, 499 * time.Millisecond, 500 * time.Millisecond, time.Second,

@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// lineTests are the cases of a store.LineKeeper. They make sure that the Go and Lua versions of the rule agree.
+// lineTests are the tests for a store.LineKeeper. They check that the Go and Lua versions agree.
 var lineTests = []test{
 	{"a release reserves the lock for the first waiter", testReservation},
 	{"a free lock is for the waiter in front", testFreeLockInOrder},
@@ -45,7 +45,7 @@ type poller struct {
 	command lockcore.Command
 }
 
-// poller returns client number n, which waits at a gateway.
+// poller returns client number n, which waits at the given gateway.
 func (d *driver) poller(n int, gateway uint32) *poller {
 	return &poller{d, lockcore.Command{
 		Op: lockcore.Acquire, Key: "key", TTL: time.Minute,
@@ -55,7 +55,7 @@ func (d *driver) poller(n int, gateway uint32) *poller {
 	}}
 }
 
-// expect asks the store, and remembers the ticket. Only the first command of a request is counted.
+// expect polls the store, checks the verdict and saves the ticket. Only a request's first command counts against the quota.
 func (p *poller) expect(want lockcore.Verdict) store.Decision {
 	p.d.t.Helper()
 	charge := ratelimit.Charge{Project: p.d.project, Limit: p.d.limit}
@@ -83,7 +83,7 @@ func (p *poller) expectPosition(want int) {
 	}
 }
 
-// takesReserved asks the store, and checks that the lock was reserved for this waiter.
+// takesReserved polls the store and checks that the lock was reserved for this waiter.
 func (p *poller) takesReserved(want lockcore.Verdict) store.Decision {
 	p.d.t.Helper()
 	got := p.expect(want)
@@ -93,7 +93,7 @@ func (p *poller) takesReserved(want lockcore.Verdict) store.Decision {
 	return got
 }
 
-// end lets the poll time out without the lock. The next command starts a new poll.
+// end makes the poll time out without getting the lock. The next command starts a new poll.
 func (p *poller) end(long bool) {
 	p.d.t.Helper()
 	poll := p.command.Poll
@@ -127,7 +127,7 @@ func (p *poller) givesUp(slot int) {
 	}
 }
 
-// findsEnded repeats the request of a client that has given up.
+// findsEnded polls again after the client has given up and checks that the wait has ended.
 func (p *poller) findsEnded() {
 	p.d.t.Helper()
 	ticket := p.command.Poll.Ticket
@@ -137,7 +137,7 @@ func (p *poller) findsEnded() {
 	p.command.Poll.Ticket = ticket
 }
 
-// queue lets Me hold the lock, and returns a waiter for each gateway, in the order of their arrival.
+// queue acquires the lock for Me, enqueues a waiter at each of the given gateways, and returns the waiters in order.
 func (d *driver) queue(ttl time.Duration, gateways ...uint32) (waiters []*poller) {
 	d.t.Helper()
 	d.expect(lockcore.Granted, lockcore.Acquire, Me, ttl)
@@ -222,7 +222,7 @@ func testKeptPlace(_ *testing.T, d *driver) {
 	w := d.queue(time.Hour, 1, 2, 2)
 	w[0].end(false)
 	w[1].end(false)
-	w[2].expectPosition(3) // the first two still count, because they're about to ask again
+	w[2].expectPosition(3) // the first two still count, because they're about to poll again
 
 	d.at(65*time.Second - time.Millisecond)
 	w[2].expectPosition(1)
@@ -265,11 +265,11 @@ func testEndedWait(_ *testing.T, d *driver) {
 	w[1].command.Poll.Long = true
 	w[1].leave()
 	w[1].findsEnded()
-	w[1].findsEnded() // a second request of this lock token
+	w[1].findsEnded() // a second request with the same lock token
 	d.expectHeld(false)
 
 	d.expect(lockcore.Granted, lockcore.Acquire, w[2].command.Owner, ttl)
-	w[2].findsEnded() // it doesn't even extend its own lease
+	w[2].findsEnded() // an ended wait can't even extend its own lease
 }
 
 func testEndedReservation(_ *testing.T, d *driver) {
@@ -294,7 +294,7 @@ func testEndedWaitForSlots(_ *testing.T, d *driver) {
 
 	holder.release(2)
 	first.givesUp(1)
-	first.findsEnded() // this poll also passes slot 2 on
+	first.findsEnded() // this poll also hands slot 2 to the next waiter
 	second.takesReserved(lockcore.Granted)
 }
 
@@ -342,7 +342,7 @@ func testWaiters(t *testing.T, d *driver) {
 		t.Skip("the store can't say who waits")
 	}
 	w := d.queue(time.Minute, 1, 2, 1)
-	w[0].end(false) // it's about to ask again
+	w[0].end(false) // still listed, because it's about to poll again
 	w[1].givesUp(0)
 
 	for key, want := range map[string][]store.Waiter{
@@ -403,7 +403,7 @@ func testFreePoll(t *testing.T, d *driver) {
 	}
 	d.poller(0, 1).expect(lockcore.NoResult) // only one poll is free
 	w[2].expect(lockcore.NoResult)           // its poll was short
-	d.poller(3, 1).expect(lockcore.NoResult) // the line doesn't know this waiter
+	d.poller(3, 1).expect(lockcore.NoResult) // this waiter isn't in the queue
 	d.at(5 * time.Second)
 	w[1].expect(lockcore.NoResult) // it's too late for the free poll
 	d.expectWaiting("key", 1)
@@ -416,7 +416,7 @@ func testReservationAtLimit(_ *testing.T, d *driver) {
 	}
 
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
-	w[0].takesReserved(lockcore.Granted) // its reservation isn't a second lease
+	w[0].takesReserved(lockcore.Granted) // the reservation doesn't count as a second lease
 	w[0].release(0)
 	d.decideKey(d.project, "other", lockcore.Acquire, Me, ttl)
 	w[1].expect(lockcore.LimitReached)
@@ -424,7 +424,7 @@ func testReservationAtLimit(_ *testing.T, d *driver) {
 	d.expectHeld(false)
 }
 
-// slotPoller returns client number n, which asks for one of count slots. It waits unless the gateway is 0.
+// slotPoller returns client number n, which asks for one of count slots. If gateway is 0, the client doesn't wait.
 func (d *driver) slotPoller(n int, gateway uint32, count int) *poller {
 	p := d.poller(n, gateway)
 	p.command.Slots = count
@@ -447,7 +447,7 @@ func testSlots(t *testing.T, d *driver) {
 		t.Errorf("refused with %+v, want the lease that ends first", got)
 	}
 
-	d.expectHeld(false) // the plain key is another lock
+	d.expectHeld(false) // the base key is a separate lock
 	d.slotPoller(4, 0, 3).expectSlot(lockcore.Granted, 3)
 	first.release(1)
 	second.expectSlot(lockcore.Extended, 2) // it keeps its own slot, although another is free
@@ -464,7 +464,7 @@ func testSlotsInLine(_ *testing.T, d *driver) {
 	exact := d.poller(2, 2)
 	wide := d.slotPoller(3, 1, 3)
 	exact.command.Key = "key.slot-2"
-	wide.command.Poll.Oldest = true // it's only the oldest in its own queue
+	wide.command.Poll.Oldest = true // oldest only among its gateway's requests for the same slot range
 	narrow.expectPosition(1)
 	exact.expectPosition(1)
 	wide.expectPosition(3)
@@ -526,5 +526,5 @@ func testParallelSlots(t *testing.T, d *driver) {
 	parallel(count, func(i int) {
 		d.decideKey(d.project, holders[i].command.Key, lockcore.Release, holders[i].command.Owner, 0)
 	})
-	d.expectWaiting("key.slot-1", clients-2*count) // each slot is reserved for another waiter
+	d.expectWaiting("key.slot-1", clients-2*count) // each slot is reserved for a different waiter
 }

@@ -1,4 +1,4 @@
-// Package distance tells operators which timeout a distant store needs.
+// Package distance recommends a timeout for a store with high network latency.
 package distance
 
 import (
@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// Need is what a request may need from a distant server.
+// Need describes the network time that a request to a remote server may need.
 type Need struct {
 	RoundTrip  time.Duration
-	RoundTrips int // the most that a request may have to wait for
+	RoundTrips int // worst-case number of round trips per request
 }
 
 func (n Need) total() time.Duration { return time.Duration(n.RoundTrips) * n.RoundTrip }
 
-// Timeout returns a value for GATEWAY_STORE_TIMEOUT that is enough, in whole seconds.
+// Timeout returns a sufficient value for GATEWAY_STORE_TIMEOUT, in whole seconds.
 func (n Need) Timeout() time.Duration { return n.total().Truncate(time.Second) + time.Second }
 
-// Advice names that value. It returns "" if the current timeout is enough.
+// Advice returns a message recommending a longer timeout, or "" if the given one is sufficient.
 func (n Need) Advice(timeout time.Duration) string {
 	if n.total() <= timeout {
 		return ""

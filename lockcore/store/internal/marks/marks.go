@@ -1,7 +1,7 @@
-// Package marks is the rule for the mark of a scheduled job, as a pure function; see lockcore.Job.
+// Package marks implements reading and writing a scheduled job's mark as a pure function; see lockcore.Job.
 //
-// It runs after lockcore.Step, in the same transaction, so no other worker gets the lock between the end of a lease and
-// the writing of its mark. The mark replaces that lease, so it needs no extra space.
+// It runs after lockcore.Step in the same transaction, so no other worker can get the lock after the lease ends but
+// before the mark is written. The mark takes the place of that lease, so it needs no extra space.
 package marks
 
 import (
@@ -17,17 +17,17 @@ import (
 //go:embed marks.lua
 var Script string
 
-// Step returns the new state of the mark, and the value for store.Decision.Mark. s has the mark's record as its Lease.
-// endsOwnLease says that the command has really ended the caller's lease on the job's lock. The verdict doesn't show
-// that, because any lock token can release a lock that is free.
+// Step returns the mark's new state and the value for store.Decision.Mark. s.Lease is the mark's current record.
+// endsOwnLease indicates whether the command actually ended the caller's lease on the job's lock. The verdict alone
+// doesn't tell, because releasing a free lock succeeds with any lock token.
 func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time) (lockcore.State, lockcore.Result) {
 	current := store.Observe(s.Lease, now)
 	if c.Op != lockcore.Release {
 		return s, current
 	}
 
-	// A release that has ended no lease writes no mark. If it repeats the release that wrote the mark, it gets that
-	// mark.
+	// A release that didn't end a lease writes no mark. If it's a retry of the release that wrote the current mark,
+	// return that mark.
 	if !endsOwnLease {
 		if isRepeat := current.Held() && s.Lease.Owner == c.Owner; isRepeat {
 			return s, current
@@ -36,12 +36,12 @@ func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time
 	}
 
 	ended := now.Truncate(time.Millisecond).Add(-c.Job.Ago)
-	if current.AcquiredAt.After(ended) { // another worker has succeeded since, while this one couldn't report
+	if current.AcquiredAt.After(ended) { // another worker succeeded before this one could report its run
 		return s, current
 	}
 
-	// Replace the old mark with a lease for one period, and date its start back to the end of the run. That moves its
-	// deadline back too, so the expiry may have to follow.
+	// Replace the old mark with a lease that lasts one period, backdated to the end of the run. Backdating also moves
+	// the deadline earlier, so cap the expiry at the new deadline.
 	s.Lease = lockcore.Lease{}
 	s, _ = lockcore.Step(s, lockcore.Command{Op: lockcore.Acquire, Owner: c.Owner, Holder: c.Holder, TTL: c.Job.Period}, now)
 	s.Lease.AcquiredAt = ended

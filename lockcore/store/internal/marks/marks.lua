@@ -1,9 +1,9 @@
--- The rule for the mark of a job, as in marks.go. Runs after lease.lua, which describes leases and commands.
+-- The Lua version of the job mark logic in marks.go. Runs after lease.lua, which describes leases and commands.
 --
 -- step_mark(mark, last, command, ends_own_lease, now) -> verdict, reported
---   command   also has period and ago, in milliseconds
---   verdict   'observed', 'nothing', or 'granted' for a new mark, whose fence is the project's last fencing token
---   reported  the mark that the caller may see, or nil
+--   command   includes two extra fields, period and ago, both in milliseconds
+--   verdict   'observed', 'nothing', or 'granted' for a new mark, whose fence becomes the project's last fencing token
+--   reported  the mark to report to the caller, or nil
 
 local function step_mark(mark, last, command, ends_own_lease, now)
   local ms = math.floor(now / 1000)

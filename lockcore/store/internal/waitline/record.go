@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A line's record is the same in every store. Numbers are big-endian. Tickets and times are floats, because Lua has no
-// other numbers.
+// Every store uses the same record format for a queue. Numbers are big-endian. Tickets and times are floats, because
+// that is Lua's only number type.
 //
 //	header   format (1 byte), overflowed (1), number of gateways (2)
 //	gateway  id (4), seen (8), waiters (4)
@@ -20,8 +20,8 @@ const (
 	placeSize   = waiterSize + 23
 )
 
-// decode parses the record of a line. If the record is missing or damaged, it returns an empty line. Each waiter then
-// adds its place again with its next command.
+// decode parses a queue record. If the record is missing or corrupt, it returns an empty queue, and each waiter
+// restores its place with its next command.
 func decode(record string) line {
 	if len(record) < headerSize || record[0] != format {
 		return line{}
@@ -61,7 +61,7 @@ func decode(record string) line {
 	return l
 }
 
-// encode returns the record of the line, or "" if the line has no places.
+// encode serializes the queue. It returns "" if the queue is empty.
 func (l *line) encode() string {
 	if len(l.places) == 0 {
 		return ""
@@ -91,7 +91,7 @@ func (l *line) encode() string {
 	return string(b)
 }
 
-// readNumber reads a time or a ticket. It returns 0 for a number that no gateway can have written.
+// readNumber reads a time or a ticket. It returns 0 if the value is out of range.
 func readNumber(b []byte) int64 {
 	if n := math.Float64frombits(binary.BigEndian.Uint64(b)); n >= 1 && n < 1<<53-maxEntries {
 		return int64(n)

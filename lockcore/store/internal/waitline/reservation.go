@@ -10,13 +10,13 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// The owner of a reservation is a UUID whose first eight bytes are the waiter's fingerprint. The other eight are zero,
-// except that the last byte is 1 if the lock's last real lease had expired. The lease that follows the reservation is
-// then a takeover.
+// A reservation's owner is a UUID whose first eight bytes are the waiter's fingerprint. The rest are zero, except that
+// the last byte is 1 if the lock's last real lease expired. In that case, the lease that follows the reservation is a
+// takeover.
 
 const holder = "next in line" // the holder of every reservation; lockcore.Result.Reserved expects this text
 
-// Notice says that a waiter has to ask the store: a lock is reserved for it, or its wait has ended.
+// Notice tells a waiter to query the store, because a lock is reserved for it or its wait has ended.
 type Notice struct {
 	Key    string
 	Waiter string // fingerprint of the lock token
@@ -32,11 +32,11 @@ func isReservedFor(l lockcore.Lease, waiter string, now time.Time) bool {
 
 func isFree(l lockcore.Lease, now time.Time) bool { return !store.Observe(l, now).Held() }
 
-// hidesExpiry reports whether a reservation has replaced the record of a lease that expired.
+// hidesExpiry reports whether a reservation overwrote an expired lease.
 func hidesExpiry(reservation lockcore.Lease) bool { return reservation.Owner[15] == 1 }
 
-// correct turns TakenOver into Granted if only a reservation has expired, and no real lease. before is the record that
-// the command found.
+// correct changes TakenOver to Granted if what expired was a reservation rather than a real lease. before is the lock's
+// record before the command.
 func correct(v lockcore.Verdict, before lockcore.Lease) lockcore.Verdict {
 	if v == lockcore.TakenOver && isReservation(before) && !hidesExpiry(before) {
 		return lockcore.Granted
@@ -44,18 +44,18 @@ func correct(v lockcore.Verdict, before lockcore.Lease) lockcore.Verdict {
 	return v
 }
 
-// lapsed returns a reservation as if its grace period were over, which frees the lock. Releasing it instead would
-// delete the record, and with it the byte that hidesExpiry reads.
+// lapsed returns the reservation backdated so that its grace period is over, which frees the lock. Releasing it instead
+// would delete the record, including the byte that hidesExpiry reads.
 func lapsed(reservation lockcore.Lease, now time.Time) lockcore.Lease {
 	reservation.ExpiresAt = now.Truncate(time.Millisecond).Add(-lockcore.Grace)
 	reservation.AcquiredAt = reservation.ExpiresAt
 	return reservation
 }
 
-// reserve returns the state of a free lock after it was reserved for a waiter.
+// reserve reserves a free lock for a waiter and returns the new state.
 func reserve(s lockcore.State, waiter string, now time.Time) lockcore.State {
 	var owner uuid.UUID
-	_, _ = hex.Decode(owner[:], []byte(waiter)) // decode has checked that it's hexadecimal
+	_, _ = hex.Decode(owner[:], []byte(waiter)) // already validated by decode
 	lastExpired := !s.Lease.Purgeable(now) && (!isReservation(s.Lease) || hidesExpiry(s.Lease))
 	if lastExpired {
 		owner[15] = 1
@@ -66,7 +66,7 @@ func reserve(s lockcore.State, waiter string, now time.Time) lockcore.State {
 	return s
 }
 
-// Announce passes a notice to this gateway's waiting requests, through o.Reserved or, if that is nil, o.Released.
+// Announce delivers a notice to this gateway's waiting requests. It calls o.Reserved if set, and o.Released otherwise.
 func Announce(o store.Options, project uuid.UUID, n Notice) {
 	if o.Reserved == nil {
 		o.Released(project, n.Key)

@@ -15,29 +15,29 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Script is the Lua version of the rule. It runs after lockcore.Script.
+// Script is the Lua version of the wait queue logic. It runs after lockcore.Script.
 //
 //go:embed waitline.lua
 var Script string
 
-// Records are what one decision reads and changes. A record that doesn't exist is zero.
+// Records holds the state that one decision reads and updates. A missing record is represented by its zero value.
 type Records struct {
-	Leases           []lockcore.Lease // records of the locks that Keys returns, in that order
-	Line             string           // record of the line that Name returns
-	LastFencingToken int64            // last fencing token that the project was given
-	Held             int64            // number of the project's leases that haven't ended; only Acquire needs it
+	Leases           []lockcore.Lease // one per key returned by Keys, in the same order
+	Line             string           // encoded wait queue, identified by Name
+	LastFencingToken int64            // last fencing token issued to the project
+	Held             int64            // number of active leases in the project; needed only for Acquire
 	Quota            ratelimit.Windows
 }
 
-// Outcome is a decision, and what the store has to do about it.
+// Outcome is a decision together with the changes that the store must apply.
 type Outcome struct {
-	Records            // the store saves the records that have changed, and deletes a Line that is empty
-	LineEnd  time.Time // when a changed Line can be deleted
-	Notices  []Notice  // the store announces them to all gateways
+	Records            // new state; the store saves what changed and deletes Line if it's empty
+	LineEnd  time.Time // when Line expires; set if it changed
+	Notices  []Notice  // notices to broadcast to all gateways
 	Decision store.Decision
 }
 
-// Keys returns the locks that a command reads. The mark of a job comes last.
+// Keys returns the keys of the locks that a command reads. A job's mark comes last.
 func Keys(c lockcore.Command) []string {
 	if c.Job.Marked {
 		return []string{c.Key, c.Key + mark.Suffix}
@@ -48,7 +48,7 @@ func Keys(c lockcore.Command) []string {
 	return slots.RangeOf(c.Key, c.Slots).Keys()
 }
 
-// Name returns the name of the line that a command reads, or "" if it ignores the line.
+// Name returns the name of the queue that a command reads, or "" if it doesn't use one.
 func Name(c lockcore.Command) string {
 	frees := c.Op == lockcore.Release || c.Op == lockcore.ForceRelease
 	counts := c.Op == lockcore.Read && c.CountWaiters
@@ -58,11 +58,11 @@ func Name(c lockcore.Command) string {
 	return ""
 }
 
-// NameOf returns the name of a lock's line.
+// NameOf returns the name of a lock's wait queue.
 func NameOf(key string) string { return slots.RangeOf(key, 0).Line() }
 
-// CountWaiters sets the number of waiters of each lock in a list. recordOf returns the record of the line with a name. It's
-// called once per line, however many slots share that line.
+// CountWaiters fills in the Waiting field of each lock. recordOf looks up a queue's record by name. It's called once
+// per queue, even if several slots share it.
 func CountWaiters(locks []store.Lock, recordOf func(name string) string, now time.Time) {
 	ms := now.UnixMilli()
 	lines := map[string]*line{}
@@ -76,7 +76,7 @@ func CountWaiters(locks []store.Lock, recordOf func(name string) string, now tim
 	}
 }
 
-// Waiters implements store.LineReader, given the record of a lock's line.
+// Waiters implements store.LineReader, given the lock's encoded wait queue.
 func Waiters(record, key string, now time.Time) (all []store.Waiter) {
 	_, slot := slots.Split(key)
 	ms := now.UnixMilli()
@@ -91,14 +91,14 @@ func Waiters(record, key string, now time.Time) (all []store.Waiter) {
 	return all
 }
 
-// Serve is store.Apply for a store with lines. It chooses the lock that the command is about, applies the quota rule
-// and the lease rule to it, and then updates the line and reserves free locks for waiters.
+// Serve is like store.Apply, but for stores with wait queues. It chooses the lock to act on, runs the quota and lease
+// logic, then updates the queue and reserves free locks for waiters.
 func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) Outcome {
 	v := visit{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}
 	v.Records = before
 	v.Leases = slices.Clone(before.Leases)
 	if command.Job.Marked {
-		v.Leases = v.Leases[:1] // the line must not hand out the mark
+		v.Leases = v.Leases[:1] // exclude the mark so that it's never given to a waiter
 	}
 	v.line = open(before.Line, v.ms)
 
@@ -126,14 +126,14 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 		return v.Outcome
 	}
 
-	// The mark joins v.Leases only after settle, which would otherwise treat it as a lock that waiters can get.
+	// Append the mark to v.Leases only after settle, which would otherwise offer it to waiters as a lock.
 	jobMark := v.stepMark(before.Leases[1])
 	v.settle(chosen)
 	v.Leases = append(v.Leases, jobMark)
 	return v.Outcome
 }
 
-// stepMark applies the command to a job's mark, and returns the mark's new record.
+// stepMark applies the command to a job's mark and returns the mark's new record.
 func (v *visit) stepMark(before lockcore.Lease) lockcore.Lease {
 	endsOwnLease := v.Decision.Ended.Held() && !v.Decision.Ended.Reserved()
 	after, result := marks.Step(lockcore.State{Lease: before, LastFencingToken: v.LastFencingToken}, v.command, endsOwnLease, v.now)
@@ -142,25 +142,24 @@ func (v *visit) stepMark(before lockcore.Lease) lockcore.Lease {
 	return after.Lease
 }
 
-// visit is the state of one command while Serve applies it to the line.
+// visit holds the working state of one Serve call.
 type visit struct {
 	Outcome
 	command lockcore.Command
 	locks   slots.Range
 	now     time.Time
-	ms      int64 // now, in milliseconds since 1970
+	ms      int64 // now, in Unix milliseconds
 	line    line
 	own     int           // index of the caller's place, or -1
-	report  lockcore.Turn // becomes the Turn of the decision
+	report  lockcore.Turn // returned as Decision.Turn
 }
 
-// polls reports whether the command is an acquire that waits in the line. The method leaves reports whether it's a
-// release with which a waiter leaves the line early.
+// polls reports whether the command is an acquire that waits in the queue. leaves reports whether it's a release that
+// takes a waiter out of the queue early.
 func (v *visit) polls() bool  { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Acquire }
 func (v *visit) leaves() bool { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Release }
 
-// choose returns the index of the lock that the command is about, with the state and the command to pass to
-// lockcore.Step.
+// choose returns the index of the lock to act on, along with the state and command to pass to lockcore.Step.
 func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
 	state := lockcore.State{LastFencingToken: v.LastFencingToken, Leases: v.Held}
 	chosen := 0
@@ -173,7 +172,7 @@ func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
 	case v.polls() && v.findsWaitEnded():
 		v.report.Ended = true
 		v.dropReservation()
-		step.Owner = uuid.Nil // without an owner, Step refuses the acquire whatever the state of the lock
+		step.Owner = uuid.Nil // makes Step refuse the acquire regardless of the lock's state
 		step.Waiting = lockcore.Queued
 	case v.polls():
 		v.enter()
@@ -183,8 +182,8 @@ func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
 	}
 
 	state.Lease = v.Leases[chosen]
-	// The caller takes the lock that is reserved for it. End the reservation first, so that Step finds the lock free
-	// and the project's limit of leases doesn't count it twice.
+	// The caller is claiming its reservation. End the reservation first, so that Step sees a free lock and doesn't
+	// count it twice against the project's lease limit.
 	if v.report.Claimed {
 		state.Lease = lapsed(state.Lease, v.now)
 		state.Leases--
@@ -192,8 +191,8 @@ func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
 	return chosen, state, step
 }
 
-// pick chooses the lock of an acquire: the caller's own lease, else its reservation, else a free lock that no waiter in
-// front of it gets. If there is none, the caller is Queued for the lock that becomes free first.
+// pick chooses the lock for an acquire. It prefers the caller's own lease, then its reservation, then a free lock that
+// no earlier waiter is entitled to. Failing that, the caller is Queued for the lock that expires soonest.
 func (v *visit) pick() (int, lockcore.Waiting) {
 	isOwn := func(l lockcore.Lease) bool { return l.Owner == v.command.Owner && !isFree(l, v.now) }
 	if i := slices.IndexFunc(v.Leases, isOwn); i >= 0 {
@@ -204,8 +203,7 @@ func (v *visit) pick() (int, lockcore.Waiting) {
 		return i, lockcore.First
 	}
 
-	// Deal the free locks to the waiters in the order of the line. The caller gets the first one that isn't dealt to a
-	// waiter in front of it.
+	// Assign the free locks to waiters in queue order. The caller gets the first lock that doesn't go to a waiter ahead of it.
 	inFront := slotAssigner{line: &v.line, ms: v.ms}
 	soonest := 0
 	for i, lease := range v.Leases {
@@ -227,22 +225,22 @@ func (v *visit) reservation() int {
 	return slices.IndexFunc(v.Leases, func(l lockcore.Lease) bool { return isReservedFor(l, v.command.Waiter, v.now) })
 }
 
-// dropReservation lets the caller's reservation lapse, if it has one.
+// dropReservation expires the caller's reservation, if any.
 func (v *visit) dropReservation() {
 	if i := v.reservation(); i >= 0 {
 		v.Leases[i] = lapsed(v.Leases[i], v.now)
 	}
 }
 
-// findsWaitEnded reports whether the command repeats a request whose wait a release has ended.
+// findsWaitEnded reports whether the command is a repeat poll for a wait that was ended by a release.
 func (v *visit) findsWaitEnded() bool {
 	isRepeat := v.command.Poll.Ticket != 0
 	i := v.line.find(v.command.Waiter)
 	return isRepeat && i >= 0 && v.line.places[i].state == ended
 }
 
-// endWait ends the wait that has the same lock token as this release, and reports whether there was one. If another
-// slot is reserved for the waiter, its waiting request lets that reservation lapse.
+// endWait ends the wait that uses this release's lock token and reports whether there was one. If the waiter has a
+// reservation on a different slot, its pending request will drop it.
 func (v *visit) endWait() bool {
 	i := v.line.find(v.command.Waiter)
 	if i < 0 || v.line.places[i].state == ended {
@@ -275,8 +273,8 @@ func (v *visit) enter() {
 		v.own = -1
 	}
 
-	// A waiter that has a place keeps its ticket. One whose place was lost returns with the ticket that it brings
-	// along, and a new one gets a ticket at the back.
+	// A waiter that is already in the queue keeps its ticket. One that lost its place rejoins with the ticket in its
+	// poll. A new waiter goes to the back.
 	if v.own >= 0 {
 		old := l.places[v.own]
 		v.report.Free = poll.Ticket == 0 && old.state == earnedFree && old.isPaused(v.ms)
@@ -296,8 +294,8 @@ func (v *visit) enter() {
 	}
 }
 
-// dropStale makes places absent if they are in front of the caller's, and have the same gateway and slots. The caller
-// is that gateway's oldest request, so the requests of those places have ended without telling the store.
+// dropStale marks places as absent if they are ahead of the caller and have the same gateway and slot range. The caller
+// is that gateway's oldest request, so those requests must have ended without notifying the store.
 func (v *visit) dropStale() {
 	own := v.line.places[v.own]
 	for i := range v.own {
@@ -308,12 +306,12 @@ func (v *visit) dropStale() {
 	}
 }
 
-// leave makes the caller's place absent, and lets its reservation lapse. It can't end a real lease, because choose
+// leave marks the caller's place as absent and expires its reservation. It can't end a real lease, because choose
 // passes only a NoOp to Step.
 func (v *visit) leave() {
 	if i := v.line.find(v.command.Waiter); i >= 0 {
 		p := &v.line.places[i]
-		if p.gateway != v.command.Poll.Gateway { // a newer request with this lock token waits at another gateway
+		if p.gateway != v.command.Poll.Gateway { // a newer request with this lock token is waiting at another gateway
 			return
 		}
 		p.makeAbsent(v.ms)
@@ -324,7 +322,7 @@ func (v *visit) leave() {
 	v.dropReservation()
 }
 
-// settle updates the line after Step has decided about the chosen lock.
+// settle updates the queue after Step has run on the chosen lock.
 func (v *visit) settle(chosen int) {
 	result := &v.Decision.Lease
 	refused := result.Verdict == lockcore.LockHeld
@@ -338,13 +336,13 @@ func (v *visit) settle(chosen int) {
 		v.line.see(v.heartbeat(hasPlace && refused))
 	}
 
-	// A plain release also ends any wait that has its lock token. Then any lock that is free goes to the next waiter.
+	// A plain release also ends any wait that uses its lock token. Free locks then go to the next waiters.
 	endsWait := !waits && v.command.Op == lockcore.Release && v.endWait()
 	if waits || endsWait || result.Verdict == lockcore.Released {
 		v.reserveFreeLocks()
 	}
 
-	// The line has changed only if the caller waits, or if a waiter has to be notified.
+	// The queue changes only if the caller is a waiter or a waiter has to be notified.
 	if waits || len(v.Notices) > 0 {
 		v.line.trim(v.ms)
 		v.Line = v.line.encode()
@@ -354,7 +352,7 @@ func (v *visit) settle(chosen int) {
 	v.describe(chosen)
 }
 
-// describe adds to the decision what the caller needs to know about the line.
+// describe fills in the queue-related fields of the decision.
 func (v *visit) describe(chosen int) {
 	result := &v.Decision.Lease
 	if v.polls() && result.Verdict == lockcore.LockHeld {
@@ -373,8 +371,7 @@ func (v *visit) describe(chosen int) {
 	v.Decision.Turn = v.report
 }
 
-// updateOwnPlace removes the caller's place unless the caller was refused. It pauses the place if the poll's time is
-// up.
+// updateOwnPlace removes the caller's place unless the caller was refused. It pauses the place if the poll timed out.
 func (v *visit) updateOwnPlace(refused bool) {
 	if !refused {
 		v.line.places = slices.Delete(v.line.places, v.own, v.own+1)
@@ -383,7 +380,7 @@ func (v *visit) updateOwnPlace(refused bool) {
 
 	v.report.Position = v.line.position(v.own, v.ms)
 	switch p := &v.line.places[v.own]; {
-	case p.until > v.ms: // the poll goes on
+	case p.until > v.ms: // still polling
 	case v.command.Poll.Long:
 		p.state = earnedFree
 	default:
@@ -391,7 +388,7 @@ func (v *visit) updateOwnPlace(refused bool) {
 	}
 }
 
-// heartbeat returns the new entry of the caller's gateway.
+// heartbeat returns a new heartbeat for the caller's gateway.
 func (v *visit) heartbeat(keepsPlace bool) gateway {
 	poll := v.command.Poll
 	g := gateway{id: poll.Gateway, seen: v.ms, waiters: uint32(poll.Others)} //nolint:gosec // bounded by the connections
@@ -401,8 +398,8 @@ func (v *visit) heartbeat(keepsPlace bool) gateway {
 	return g
 }
 
-// reserveFreeLocks reserves each free lock for the first present place that can use it. That place becomes absent, so a
-// waiter that doesn't take its lock delays the others only once.
+// reserveFreeLocks reserves each free lock for the first present waiter that can use it. It marks that waiter as
+// absent, so one that never claims its lock delays the others only once.
 func (v *visit) reserveFreeLocks() {
 	waiters := slotAssigner{line: &v.line, ms: v.ms}
 	for i, lease := range v.Leases {

@@ -2,59 +2,59 @@ package waitline
 
 import "slices"
 
-// Times in a line are milliseconds.
+// These durations are in milliseconds.
 const (
-	silence     = 2000   // time without a heartbeat after which a gateway counts as dead
-	longestPoll = 60_000 // longest time that a poll can last; a place with more time left was made before the clock was set back
+	silence     = 2000   // time without a heartbeat before a gateway is considered dead
+	longestPoll = 60_000 // maximum poll duration; more time remaining means that the clock was set back
 	keepAbsent  = 65_000 // how long a place is kept after its poll has ended
-	pause       = 5000   // time after a poll in which the next poll continues the same wait
-	shortPause  = 500    // time after a poll in which the waiter still counts for the positions of others
+	pause       = 5000   // maximum gap between two polls of the same wait
+	shortPause  = 500    // how long after a poll a waiter still counts toward other waiters' positions
 )
 
 const (
-	maxPlaces  = 256  // most places in a line, not counting paused ones
-	maxEntries = 1024 // most places in a line, including paused ones
+	maxPlaces  = 256  // maximum queue length, excluding paused places
+	maxEntries = 1024 // maximum queue length, including paused places
 )
 
 type line struct {
 	gateways   []gateway
 	places     []place // sorted by ticket
-	overflowed bool    // the line has had more waiters than places
+	overflowed bool    // whether waiters have been dropped because the queue was full
 }
 
-// gateway is the last heartbeat of a gateway that has requests in the line.
+// gateway is the last heartbeat from a gateway that has requests in the queue.
 type gateway struct {
 	id      uint32
 	seen    int64  // time of the heartbeat
-	waiters uint32 // number of its requests in this line, with or without a place
+	waiters uint32 // number of the gateway's waiting requests, including any that didn't fit in the queue
 }
 
-// place is one waiter's entry in a line.
+// place is one waiter's entry in a queue.
 type place struct {
 	waiter      string // fingerprint of the lock token
 	state       pollState
 	until       int64 // end of the poll
 	ticket      int64 // time of the waiter's first arrival, in microseconds
 	gateway     uint32
-	first, last uint8 // range of slots that the waiter can use; both 0 in the line of a plain lock
+	first, last uint8 // range of slots that the waiter can use; both 0 for a plain lock
 }
 
-// pollState says how the last poll of a place has ended.
+// pollState describes how a waiter's last poll ended.
 type pollState uint8
 
 const (
 	unfinished pollState = iota // the poll is still running, or was cut off
-	finished                    // the poll has timed out
+	finished                    // the poll timed out
 	earnedFree                  // the poll was long, so the next one isn't counted against the quota
-	ended                       // a release of its lock token has ended the whole wait
+	ended                       // the client ended the wait by sending a release
 )
 
 func (p *place) canUse(slot int) bool { return int(p.first) <= slot && slot <= int(p.last) }
 
-// isPaused reports whether the place's last poll has ended so recently that the next one continues the same wait.
+// isPaused reports whether the last poll ended recently enough for the next one to continue the same wait.
 func (p *place) isPaused(ms int64) bool { return p.state != unfinished && ms < p.until+pause }
 
-// isBetweenPolls reports whether the waiter is likely to ask again in a moment.
+// isBetweenPolls reports whether the waiter is likely to poll again shortly.
 func (p *place) isBetweenPolls(ms int64) bool {
 	timeWasUp := p.state == finished || p.state == earnedFree
 	return timeWasUp && ms < p.until+shortPause
@@ -63,7 +63,7 @@ func (p *place) isBetweenPolls(ms int64) bool {
 // makeAbsent ends the place's poll now. The place keeps its ticket, but gets no lock until the waiter polls again.
 func (p *place) makeAbsent(ms int64) { p.until = min(p.until, ms) }
 
-// open decodes a record, and drops the gateways and places that no longer matter.
+// open decodes a record, dropping stale gateways and places.
 func open(record string, ms int64) line {
 	l := decode(record)
 
@@ -82,7 +82,7 @@ func open(record string, ms int64) line {
 	return l
 }
 
-// end returns the time at which the line's last place expires.
+// end returns the time at which the last place in the queue expires.
 func (l *line) end() (ms int64) {
 	for _, p := range l.places {
 		ms = max(ms, p.until+keepAbsent)
@@ -90,7 +90,7 @@ func (l *line) end() (ms int64) {
 	return ms
 }
 
-// isPresent reports whether a place can get a lock: its poll is still running, and its gateway has a recent heartbeat.
+// isPresent reports whether a waiter is eligible for a lock: its poll is still running and its gateway has a recent heartbeat.
 func (l *line) isPresent(p *place, ms int64) bool {
 	return ms < p.until && slices.ContainsFunc(l.gateways, func(g gateway) bool { return g.id == p.gateway })
 }
@@ -100,7 +100,7 @@ func (l *line) find(waiter string) int {
 	return slices.IndexFunc(l.places, func(p place) bool { return p.waiter == waiter })
 }
 
-// insert adds a place in the order of the tickets, behind any with the same ticket, and returns its index.
+// insert adds a place in ticket order, after any with the same ticket, and returns its index.
 func (l *line) insert(p place) int {
 	i := len(l.places)
 	for i > 0 && l.places[i-1].ticket > p.ticket {
@@ -110,7 +110,7 @@ func (l *line) insert(p place) int {
 	return i
 }
 
-// newTicket returns a ticket behind all others, even if the clock was set back.
+// newTicket returns a ticket higher than any in the queue, even if the clock was set back.
 func (l *line) newTicket(micros int64) int64 {
 	if len(l.places) == 0 {
 		return micros
@@ -127,18 +127,18 @@ func (l *line) see(g gateway) {
 	}
 }
 
-// slotAssigner assigns slots to present places, in one pass over the line. Its method next must be called with rising slots.
+// slotAssigner assigns slots to present waiters in a single pass over the queue. Slots must be passed to next in ascending order.
 type slotAssigner struct {
 	line    *line
 	ms      int64
-	visited int   // number of places that it has looked at
-	passed  []int // indexes of the present places that it has skipped because they can only use higher slots
+	visited int   // number of places examined so far
+	passed  []int // indexes of present waiters that were skipped because they need a higher slot
 }
 
-// next returns the index of the first present place that can use the slot and wasn't given an earlier slot, or -1.
+// next returns the index of the first present waiter that can use slot and hasn't been assigned one yet, or -1.
 func (a *slotAssigner) next(slot int) int {
 	places := a.line.places
-	// Places that were skipped for a lower slot come first, because they are further ahead in the line.
+	// Try previously skipped waiters first, because they are further ahead in the queue.
 	for n, i := range a.passed {
 		if places[i].canUse(slot) {
 			a.passed = slices.Delete(a.passed, n, n+1)
@@ -160,8 +160,7 @@ func (a *slotAssigner) next(slot int) int {
 	return -1
 }
 
-// position returns a place's position in the line, from 1. It counts only the waiters in front that could get one of
-// the same slots.
+// position returns a waiter's 1-based position in the queue, counting only waiters whose slot ranges overlap its own.
 func (l *line) position(index int, ms int64) int {
 	own := &l.places[index]
 	position := 1
@@ -175,8 +174,8 @@ func (l *line) position(index int, ms int64) int {
 	return position
 }
 
-// waiting returns the number of waiters that can use a slot. If the line has overflowed, some waiters have no place, so
-// the numbers that the gateways have reported count too.
+// waiting returns the number of waiters that can use a slot. If the queue has overflowed, some waiters aren't in it, so
+// the total reported by the gateways is used if it's higher.
 func (l *line) waiting(slot int, ms int64) int {
 	present, reported := 0, 0
 	for i := range l.places {
@@ -193,8 +192,7 @@ func (l *line) waiting(slot int, ms int64) int {
 	return max(present, reported)
 }
 
-// trim removes places until the line is within its limits. It starts at the back, and removes absent places before
-// present ones.
+// trim shrinks the queue to its size limits. It works from the back, removing absent waiters before present ones.
 func (l *line) trim(ms int64) {
 	excess := -maxPlaces
 	for i := range l.places {
@@ -203,7 +201,7 @@ func (l *line) trim(ms int64) {
 		}
 	}
 
-	// The first pass removes absent places, and the second one present places. Paused places only count for maxEntries.
+	// The first pass removes absent waiters and the second removes present ones. Paused places count only toward maxEntries.
 	for _, present := range []bool{false, true} {
 		for i := len(l.places) - 1; i >= 0 && excess > 0; i-- {
 			if p := &l.places[i]; !p.isPaused(ms) && l.isPresent(p, ms) == present {
