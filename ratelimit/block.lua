@@ -1,15 +1,15 @@
--- The rule for blocks, as in block.go.
+-- The Lua version of block.go, which counts blocks of requests in advance.
 
 local BLOCK_SHARE = 1000
 
--- count_ahead adds a block of up to wanted requests to the window that has just admitted one. It returns their number.
+-- count_ahead counts up to wanted extra requests in a window that just admitted a request. It returns how many it counted.
 local function count_ahead(window, limit, wanted)
   local ahead = math.max(0, math.min(wanted, math.floor((limit - window.count) / BLOCK_SHARE)))
   window.count = window.count + ahead
   return ahead
 end
 
--- return_unused takes back the rest of a block that was counted in the window that starts at counted_in.
+-- return_unused refunds the unused part of a block. counted_in is the start of the window in which it was counted.
 local function return_unused(window, unused, counted_in)
   if unused > 0 and window and window.start == counted_in then
     window.count = math.max(0, window.count - unused)

@@ -1,9 +1,9 @@
--- Only for other people's scripts that were written for 0.11.0 or before. Ours use limits.lua. Runs after window.lua.
+-- Kept only for third-party scripts written for 0.11.0 or earlier. This module uses limits.lua. Runs after window.lua.
 
 local DAY = 24 * 60 * 60 * 1000000
 local MAX_DAY_CALLERS = 10000
 
--- take_minute is take or take_caller, depending on whether the caller has a limit per minute.
+-- take_minute calls take_caller if the caller has a per-minute limit, and take otherwise.
 local function take_minute(caller, window, limit, now)
   if caller.limit ~= UNLIMITED then return take_caller(caller, window, limit, 0, false, now) end
   local after, admitted = take(window, limit, 0, false, now)
@@ -12,9 +12,9 @@ end
 
 -- take_day(day, caller, window, limit, now) -> window, admitted, used, used_today
 --   caller      as for take_caller, but its limit may be UNLIMITED
---   day         the same for the day, and full = true if the store takes no new caller
---   used        the caller's requests in this window afterwards
---   used_today  and in this day
+--   day         like caller, but for the day; also has full = true if the store can't accept new callers
+--   used        the caller's updated request count for this window
+--   used_today  the caller's updated request count for the day
 local function take_day(day, caller, window, limit, now)
   if day.limit ~= UNLIMITED and day.used >= day.limit then
     return take(window, UNLIMITED, 0, false, now), false, caller.used, day.used

@@ -1,12 +1,12 @@
--- The quota rule, as in window.go. testdata/window.json tests both.
+-- The Lua version of the rate limit logic in window.go. testdata/window.json tests both versions.
 --
 -- take(window, limit, reserve, holder, now) -> window, admitted
---   window    {start =, count =, reserve =}, start in microseconds since 1970; nil if nothing is recorded
+--   window    {start =, count =, reserve =}, start in Unix microseconds; nil if there is no record
 --   limit     requests per window; UNLIMITED admits a request without counting it
---   reserve   further requests per window for holders
---   holder    true if the request renews or releases its own lease
---   now       microseconds since 1970
---   admitted  true if the request is admitted; otherwise it isn't counted
+--   reserve   extra requests per window for lease holders
+--   holder    true if the request renews or releases the caller's own lease
+--   now       Unix time in microseconds
+--   admitted  true if the request is admitted; a refused request isn't counted
 
 local WINDOW = 60 * 1000000
 local UNLIMITED = 0
@@ -27,12 +27,12 @@ local function take(window, limit, reserve, holder, now)
   return window, true
 end
 
--- take_caller is take for a request that also has a limit per caller. Like deprecated.lua, it's only for other
--- people's scripts.
+-- take_caller is like take, but also enforces a per-caller limit. Like deprecated.lua, it's kept only for third-party scripts.
 --
 -- take_caller(caller, window, limit, reserve, holder, now) -> window, admitted, used
---   caller  {limit =, used =, callers =}: the caller's limit and requests, and the project's callers, in this window
---   used    the caller's requests afterwards
+--   caller  {limit =, used =, callers =}: the caller's limit, its request count in this window, and the number of
+--           callers that the project has in this window
+--   used    the caller's updated request count
 
 local MAX_CALLERS = 100000
 

@@ -1,20 +1,20 @@
--- Keeps the counts of callers from taking the memory that leases need. Runs after memory.lua.
+-- Keeps per-caller counters from using memory that leases need. Runs after memory.lua.
 
--- Above this share of maxmemory, no caller is added. Unlike the history, which shrinks above 75 %, the counts stay until
--- their window ends. So they must never take the memory that the next leases need.
+-- No new callers are added above this fraction of maxmemory. Unlike the history, which is trimmed above 75%, counters
+-- stay until their window ends, so they must leave memory for new leases.
 local CALLERS_MEMORY_SHARE = 0.85
 
 local function ask_if_short_of_memory()
   local used, limit = memory()
   if used and limit and limit > 0 then return used > limit * CALLERS_MEMORY_SHARE end
 
-  -- The server may hide its limit. This write to a string changes nothing, but a full server refuses it.
+  -- The server may not report its limit. Probe with a no-op write, which a full server refuses.
   return type(redis.pcall('SETRANGE', KEYS[1], '0', '')) ~= 'number'
 end
 
-local is_short -- nil until the server was asked
+local is_short -- cached result; nil until the first check
 
--- is_short_of_memory has to run before the first write of a script, because a full server refuses only that one.
+-- is_short_of_memory must be called before the script's first write, the only one that a full server can refuse.
 local function is_short_of_memory()
   if is_short == nil then is_short = ask_if_short_of_memory() end
   return is_short

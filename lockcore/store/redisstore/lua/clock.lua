@@ -1,4 +1,4 @@
--- clock() -> seconds since 1970, and microseconds of that second, on the server's clock
+-- clock returns the server's Unix time as seconds and microseconds.
 
 local function clock()
   local t = redis.call('TIME')

@@ -1,8 +1,8 @@
--- Reads one record for a copy of the store.
+-- Exports one record when the store is being copied.
 --
--- KEYS  1 a fence or a lease, as in records.lua
+-- KEYS  1 a fence or lease key; see records.lua
 -- ARGV  1 'fence' or 'lease'
--- Returns the last fencing token; or the lease in format 2, or '' if its lock is free.
+-- For a fence, returns the last fencing token. For a lease, returns the record in format 2, or '' if the lock is free.
 
 if ARGV[1] == 'fence' then return format('%d', whole(redis.call('GET', KEYS[1]) or '0', 'fence record')) end
 local seconds, micros = clock()

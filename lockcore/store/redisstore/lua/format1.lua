@@ -1,4 +1,4 @@
--- Adds a lease of format 1 to the sorted sets of its project. Its record stays as it is.
+-- Adds a format 1 lease to its project's sorted sets, leaving the lease record unchanged.
 --
 -- KEYS  1 to 3 as in write.lua  4 lease
 

@@ -1,8 +1,8 @@
--- Frees up to 1000 locks of a project.
+-- Frees up to 1000 of a project's locks.
 --
 -- KEYS  as in write.lua
--- ARGV  1 the keys of its lease records, without the lock keys  2 number of the database
--- Returns how many entries are left, and how many locks were held.
+-- ARGV  1 key prefix of the project's lease records  2 database number
+-- Returns the number of index entries remaining and the number of locks that were held.
 
 local seconds, micros = clock()
 local ms = seconds * 1000 + micros / 1000

@@ -1,9 +1,9 @@
--- Keeps a gateway from deciding on data that may be incomplete. recovery.go explains epochs. Runs after write.lua.
+-- Keeps a gateway from making decisions based on possibly incomplete data. recovery.go explains epochs. Runs after write.lua.
 --
--- Epoch and pause are in the primary's record; see epoch.lua. In a cluster, that record is in another slot. There the
--- gateway supplies both, and '{<project>}:epoch' has the epoch in which the project was last used. If that key is missing,
--- the project is new or the node was flushed. So the script leaves a mark in it, and the gateway checks the node and
--- sends the request again. If the mark is still there, no FLUSHALL came after the check.
+-- The epoch and pause are stored in the primary's record; see epoch.lua. In a cluster that record is in another hash
+-- slot, so the gateway passes both in, and '{<project>}:epoch' holds the epoch in which the project was last used. If
+-- that key is missing, either the project is new or the node was flushed. The script then writes a placeholder to the
+-- key, and the gateway checks the node and retries. If the placeholder is still there, no FLUSHALL ran after the check.
 
 local function write_epoch(key, epoch)
   write_even_if_full()
@@ -12,10 +12,10 @@ end
 
 -- guard(key, found, given, checked, now) -> stale, paused_until, new_epoch
 --   found      the value of key, or false
---   given      the gateway's '<epoch> <paused until> <previous epoch>'; all 0 if it has to check the server
---   checked    the last run's result stale, if the gateway has checked the server since; otherwise ''
---   stale      nil, unless the gateway has to check the server
---   new_epoch  what has to be written to key, or nil
+--   given      the gateway's '<epoch> <paused until> <previous epoch>'; all 0 if it needs to check the server
+--   checked    the value of stale from the previous run, if the gateway has checked the server since; otherwise ''
+--   stale      non-nil if the gateway needs to check the server
+--   new_epoch  the value to write to key, or nil
 local function guard(key, found, given, checked, now)
   if string.sub(key, -7) == 'primary' then
     local epoch, paused_until = string.match(found or '', '^(%d+ )(%d+)')

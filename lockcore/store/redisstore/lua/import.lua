@@ -1,8 +1,8 @@
--- Adds leases of one project from another store, as store.MergeLease says.
+-- Imports one project's leases from another store, following the rules of store.MergeLease.
 --
--- KEYS  1 to 3 as in write.lua, then the lease of each lock
--- ARGV  1 last fencing token, then the key and the record of each lock
--- Returns '', or the key of a lock that has another lease. Then nothing was written.
+-- KEYS  1 to 3 as in write.lua, then each lock's lease key
+-- ARGV  1 last fencing token, then each lock's key and record
+-- Returns '' on success. If a lock has a conflicting lease, returns its key without writing anything.
 
 local seconds, micros = clock()
 local ms = seconds * 1000 + math.floor(micros / 1000)
@@ -19,7 +19,7 @@ for i = 1, #KEYS - 3 do
   merged[i] = lease
 end
 
-redis.call('SET', fence_key, format('%d', last)) -- first, so that a full server refuses it all
+redis.call('SET', fence_key, format('%d', last)) -- written first, so that a full server refuses the whole import
 for _, lease in ipairs(merged) do
   index({lease})
   write_lease(lease)

@@ -1,7 +1,7 @@
--- merge(a, b) -> the newer of two versions of a lock's record; a if they are equally new, b if a is nil
+-- merge returns the newer of two versions of a lock's record. It returns a on a tie, and b if a is nil.
 --
--- The higher fencing token wins, then a release, which has the expiry 0, then the later expiry. That's a total
--- order, so it doesn't matter in which order, or how often, gateways put back what they remember.
+-- The higher fencing token wins. If the tokens are equal, a release (expiry 0) wins, and otherwise the later expiry.
+-- This is a total order, so gateways can restore their records in any order and any number of times.
 
 local function merge(a, b)
   if not a then return b end

@@ -2,8 +2,8 @@
 --
 -- call_reply.go recognizes corrupt records by the word CORRUPT.
 
--- '..' and tostring turn 4503599627370497 into 4.5035996273705e+15. '%d' is exact, and the fastest.
--- The other way, 's + 0' parses a string once, and tonumber(s) twice.
+-- '..' and tostring turn 4503599627370497 into 4.5035996273705e+15, whereas '%d' is exact and also faster.
+-- For parsing, prefer 's + 0', which parses the string once; tonumber(s) parses it twice.
 local format = string.format
 
 local function corrupt(what) error('CORRUPT ' .. what, 0) end

@@ -1,4 +1,4 @@
--- Reads and writes a project's window, as records.lua describes it. Runs after numbers.lua.
+-- Reads and writes a project's rate limit window. records.lua describes the format. Runs after numbers.lua.
 
 local function read_window(value)
   if not value then return nil end

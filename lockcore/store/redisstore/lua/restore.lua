@@ -1,11 +1,11 @@
--- Puts back what a gateway remembers of some locks of a project. Runs after memory.lua and merge.lua.
+-- Restores a batch of one project's locks from a gateway's memory. Runs after memory.lua and merge.lua.
 --
--- KEYS  1 to 3 as in write.lua, then the lease of each lock
--- ARGV  1 start of the epoch in microseconds  2 the ceiling: releases are written only if the server uses at most this
---       many bytes (0 means never, -1 always); then the record of each lock; then, optionally, the time in microseconds
---       from which the script does nothing
--- Returns the time in microseconds; the numbers of leases put back, of conflicts, and of leases that a release has ended;
--- and then the position of each release that was left out, from 0.
+-- KEYS  1 to 3 as in write.lua, then each lock's lease key
+-- ARGV  1 start of the epoch in microseconds
+--       2 memory ceiling in bytes, above which releases aren't written (0 to never write them, -1 to always write them)
+--       Then each lock's record, and optionally a deadline in microseconds after which the script does nothing.
+-- Returns the time in microseconds, three counts (leases restored, conflicts, and leases ended by a release), and the
+-- 0-based index of each release that wasn't written.
 
 local seconds, micros = clock()
 local now = seconds * 1000000 + micros
@@ -17,18 +17,18 @@ local last = whole(redis.call('GET', fence_key) or '0', 'fence record')
 local restored, conflicts, freed = 0, 0, 0
 local omitted = {}
 
--- If scripts can't call INFO, only the gateway's earlier check of the memory counts.
+-- If scripts can't call INFO, rely on the gateway's earlier memory check.
 local ceiling = tonumber(ARGV[2])
 local releases_fit = ceiling < 0 or ceiling > 0 and (memory() or 0) <= ceiling
 
--- granted_again reports whether the lock of a remembered lease went to another owner in this epoch.
+-- granted_again reports whether a remembered lease's lock was granted to another owner in this epoch.
 local function granted_again(remembered, found)
   return remembered.expires > 0 and found and found.owner ~= remembered.owner
     and tonumber(found.fence) > math.max(tonumber(ARGV[1]), tonumber(remembered.fence))
 end
 
--- release leaves a lock free. Without memory for releases it leaves no record either, or else the releases that replace
--- other gateways' leases could keep Redis full.
+-- release frees a lock. If memory is short, it adds no tombstone, because tombstones that replace other gateways'
+-- leases could keep Redis full.
 local function release(found, lease, position)
   local was_held = found and found.expires > 0
   local was_released = found and found.expires == 0
@@ -42,13 +42,13 @@ end
 
 local function restore(found, remembered, position)
   local lock = string.sub(remembered.key, LOCK_START)
-  local is_mark = string.sub(lock, -5) == '.done' -- each success replaces it, and no work runs under it
+  local is_mark = string.sub(lock, -5) == '.done' -- marks can't conflict: each success replaces one, and no work runs under it
   if granted_again(remembered, found) and not is_mark then conflicts = conflicts + 1 end
   last = math.max(last, tonumber(remembered.fence))
   local lease = merge(found, remembered)
   if lease.expires == 0 then return release(found, lease, position) end
 
-  -- An eviction may have taken the lease, or either of the sorted sets.
+  -- Redis may have evicted the lease or either of the sorted sets.
   if index({lease}) == 0 then redis.call('ZADD', names_key, '0', lock) end
   if lease == remembered then
     write_lease(lease)
@@ -59,7 +59,7 @@ end
 write_even_if_full()
 for i, value in ipairs(redis.call('MGET', unpack(KEYS, 4))) do
   local key = KEYS[i + 3]
-  local intact, found = pcall(read_lease, key, value) -- a damaged record keeps its lock from being granted
+  local intact, found = pcall(read_lease, key, value) -- safe to skip if corrupt, since the lock then can't be granted
   if intact then restore(found, read_lease(key, ARGV[i + 2]), i - 1) end
 end
 redis.call('SET', fence_key, format('%d', last))

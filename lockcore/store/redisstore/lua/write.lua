@@ -1,15 +1,16 @@
--- Writes leases, and keeps the project's sorted sets in step. Runs after records.lua.
+-- Writes leases and keeps the project's sorted sets in sync. Runs after records.lua.
 --
 -- KEYS  1 fence  2 leases  3 names; the script that follows may have more
 
 local fence_key, index_key, names_key = KEYS[1], KEYS[2], KEYS[3]
 local LOCK_START = #'{00000000-0000-0000-0000-000000000000}:lease:' + 1 -- position of the lock key in a lease key
-local LATEST_RESTORE = 120 -- seconds after a pause in which a late gateway can't bring a released lease back
+local LATEST_RESTORE = 120 -- seconds after a recovery pause during which releases are protected from late restores
 
--- A full server refuses the first write of a script, unless it needs no memory, but none after it.
+-- A full server checks only a script's first write, and allows it if it needs no memory. Starting with such a write
+-- therefore lets all later ones through.
 local function write_even_if_full() redis.call('PERSIST', fence_key) end
 
--- index puts a list of leases into the sorted sets, and returns how many are new there.
+-- index adds leases to the sorted sets and returns how many weren't already there.
 local function index(leases)
   local entries = {}
   for i = 1, #leases do
@@ -29,7 +30,7 @@ local function unindex(...)
   redis.call('ZREM', names_key, ...)
 end
 
--- keep_indexes makes the sorted sets outlast every lease that is granted within a minute.
+-- keep_indexes extends the TTL of the sorted sets so that they outlive any lease granted in the next minute.
 local function keep_indexes(ms)
   local later = format('%d', ms + 60000 + MAX_LIFETIME + GRACE)
   redis.call('PEXPIREAT', index_key, later)
@@ -41,16 +42,16 @@ local function write_lease(lease)
     'PXAT', format('%d', lease.expires + GRACE + TAKEOVER_WINDOW))
 end
 
--- mark_released keeps a released lease from being put back. To the lease rule, the record expired in 1970.
+-- mark_released writes a tombstone so that a released lease can't be restored. step sees it as a lease that expired in 1970.
 local function mark_released(lease)
   redis.call('SET', lease.key, '00000000-0000-0000-0000-000000000000 ' .. lease.fence .. ' 0 0 ', 'EX', LATEST_RESTORE)
 end
 
--- announce_freed tells all gateways that a lock's leases up to this one have ended, which they remember until its expiry.
--- All databases of a server share the channel.
+-- announce_freed tells all gateways that this lease and all earlier ones on the lock have ended. They remember that
+-- until the lease's expiry. All databases on a server share the channel.
 --
--- The message doesn't wait for replicas, and even a replaced primary sends it. So pass a real fencing token only if an
--- operator has asked to free the lock.
+-- The message is sent without waiting for replicas, and even by a primary that has been replaced, so pass a real
+-- fencing token only if an operator asked to free the lock.
 local function announce_freed(database, lease)
   redis.pcall('PUBLISH', 'locks:released', format('freed %s %s %d %s', database, lease.fence, lease.expires, lease.key))
 end

@@ -1,10 +1,10 @@
--- Changes rows of a list that still have their old values; see Swap in package lists.
+-- Performs a compare-and-swap on rows of a list; see Swap in package lists.
 --
 -- KEYS  1 {audit}{lists}:<list>        hash: '<group>/<name>' -> JSON
---       2 {audit}{lists}:<list>:sizes  hash: group -> number of its rows
--- ARGV  1 most rows of a group  2 most rows of the list  3 '1' to write even if Redis is full
+--       2 {audit}{lists}:<list>:sizes  hash: group -> row count
+-- ARGV  1 maximum rows per group  2 maximum rows in the list  3 '1' to write even if Redis is full
 --       4... key, old value and new value of each row; '' for none
--- Returns for each row: 0 applied, 1 outdated, 2 no room.
+-- Returns a code for each row: 0 applied, 1 old value didn't match, 2 row limit reached.
 
 local function swap(key, old, new)
   if (redis.call('HGET', KEYS[1], key) or '') ~= old then
@@ -32,7 +32,7 @@ local function swap(key, old, new)
 end
 
 if ARGV[3] == '1' then
-  redis.call('PERSIST', KEYS[1]) -- a full server refuses the first write of a script, unless it needs no memory, but none after it
+  redis.call('PERSIST', KEYS[1]) -- a full server checks only a script's first write, and allows one that needs no memory
 end
 
 local outcomes = {}

@@ -1,9 +1,9 @@
--- Keeps only the busiest callers of some projects in an hour; usage_add.lua describes the keys.
+-- Trims an hour's caller lists to the busiest callers, one batch of projects per run. usage_add.lua describes the keys.
 --
 -- KEYS  1 {audit}{usage}:periods  2 {audit}{usage}:callers:<hour>
--- ARGV  1 the hour  2 callers to keep
--- Returns 1 if the whole hour is compacted, or else 0. Until then, the field 'cursor' among the callers says where the
--- next run continues. Readers don't see that field, because they ask for projects by name.
+-- ARGV  1 hour  2 callers to keep
+-- Returns 1 once the whole hour is compacted, and 0 otherwise. Between runs, the scan position is kept in the 'cursor'
+-- field of the callers hash. Readers never see that field, because they look up projects by name.
 
 local counts, bytes, open = string.match(redis.call('HGET', KEYS[1], ARGV[1]) or '', '^(.*) (%d+) (%d+)$')
 if not counts or open == '0' then

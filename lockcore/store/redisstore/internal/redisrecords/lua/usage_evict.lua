@@ -1,15 +1,16 @@
--- Deletes one day of usage if Redis uses too much memory, and if deleting old days can end that. It checks and deletes in
--- one step, so that several gateways together delete no more days than one would. It needs memory.lua.
+-- Deletes one day of usage if Redis is using too much memory and deleting old days would free enough. The check and the
+-- deletion are atomic, so concurrent gateways delete no more days than a single one would. Requires memory.lua.
 --
 -- KEYS  1 {audit}{usage}:periods  2 {audit}{usage}:<day>
--- ARGV  1 the day's name  2 percentage of maxmemory to get below  3 bytes of this day and the later ones that may be deleted
--- Returns one of the results that usage_space.go describes.
+-- ARGV  1 day  2 target percentage of maxmemory  3 total bytes in this day and any later days that may be deleted
+-- Returns one of the results described in usage_space.go.
 
 if redis.call('HEXISTS', KEYS[1], ARGV[1]) == 0 then
   return 'gone'
 end
 
--- Another thread frees what UNLINK has removed. Check it before reading the memory, because it may finish in between.
+-- UNLINK frees memory in a background thread. Check for pending frees before reading the memory usage, because the
+-- thread may finish between the two calls.
 local info = redis.pcall('INFO', 'memory')
 if type(info) == 'string' and string.find(info, '\nlazyfree_pending_objects:[1-9]') then
   return 'freeing'

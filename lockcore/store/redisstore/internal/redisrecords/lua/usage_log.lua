@@ -1,18 +1,19 @@
--- The log of a day's latest writes, for usage_add.lua and usage_changes.lua.
+-- Maintains a log of each day's recent writes, for usage_add.lua and usage_changes.lua.
 --
--- {audit}{usage}:changes:<day> is a sorted set of records, by their ids. A record's first line has four numbers: its id, the
--- id of the record before it, the day's number of entries after it, and the number of its other lines. Each of those has a
--- project's requests and credits in the month, those in the day, and the project's id.
+-- {audit}{usage}:changes:<day> is a sorted set of records, scored by ID. A record's first line has four numbers: its
+-- ID, the previous record's ID, the day's entry count after the write, and the number of lines that follow. Each of
+-- those lines holds a project's monthly requests and credits, its daily requests and credits, and its ID.
 --
--- An unbroken chain of ids proves that a reader has seen every write:
---  - Every release counts each entry in the day's summary. A record names the one before it only if that count hasn't changed
---    in between, and otherwise 0. So the chain breaks at a write that isn't logged, like those of 0.15.0 and of a copy.
---  - An id is the time in microseconds, and not a counter. So after Redis has returned to an earlier state, no new record
---    takes the id of a lost one.
+-- An unbroken chain of IDs proves that a reader has seen every write:
+--  - Every gateway version counts each entry in the day's summary. A record links to the previous one only if that
+--    count didn't change in between; otherwise the link is 0. So any unlogged write, such as one from a 0.15.0 gateway
+--    or a store copy, breaks the chain.
+--  - IDs are microsecond timestamps rather than a counter, so if Redis rolls back to an earlier state, a new record
+--    never reuses the ID of a lost one.
 
-local field_bytes = 150 -- what a summary counts for each field of its period, with the value and the bucket
+local field_bytes = 150 -- size that a summary assumes per hash field, including its value and hash bucket
 
-local most_records = 2000  -- of at most 25 projects each, so about 3 MB
+local most_records = 2000  -- about 3 MB, at up to 25 projects per record
 local record_seconds = 30  -- gateways read the log every five seconds
 local unused_seconds = 120 -- the log expires if no gateway has written or read it for this long
 
@@ -21,7 +22,7 @@ local function microseconds()
   return time[1] * 1000000 + time[2]
 end
 
--- last_record returns the id of the last record, and the day's entries after it. It deletes a log that it can't continue.
+-- last_record returns the last record's ID and the day's entry count as of that record. It deletes a corrupt log.
 local function last_record(log)
   local last = redis.pcall('ZRANGE', log, -1, -1, 'WITHSCORES')
   local id, entries = string.match(last[1] or '', '^(%d+) %d+ (%d+) ')
@@ -35,8 +36,8 @@ local function last_record(log)
   return 0, nil
 end
 
--- trim_log evicts old records, and renews the log's TTL. It keeps the last record however old it is, so that the chain
--- continues after a quiet time.
+-- trim_log evicts old records and renews the log's TTL. It always keeps the last record, so that the chain survives an
+-- idle period.
 local function trim_log(log, last_id, now)
   local too_old = math.min(last_id - 1, now - record_seconds * 1000000)
   redis.call('ZREMRANGEBYSCORE', log, '-inf', string.format('%.0f', too_old))
@@ -44,13 +45,13 @@ local function trim_log(log, last_id, now)
   redis.call('EXPIRE', log, unused_seconds)
 end
 
--- append_record returns the id of the new record.
+-- append_record adds a record to the log and returns its ID.
 local function append_record(log, entries_before, entries_after, lines)
   local last_id, last_entries = last_record(log)
   local previous = last_entries == entries_before and last_id or 0
   local now = microseconds()
   local id = math.max(now, last_id + 1)
-  trim_log(log, last_id, now) -- first, so that a log that can't be trimmed or expired doesn't grow
+  trim_log(log, last_id, now) -- trim first, so that the log can't grow if trimming or setting its TTL fails
 
   local head = string.format('%.0f %.0f %d %d\n', id, previous, entries_after, #lines)
   redis.call('ZADD', log, string.format('%.0f', id), head .. table.concat(lines, '\n'))
