@@ -21,8 +21,8 @@ var maxAwaitingKeys = int64(shares.ForUnknownKeys(clientconn.PublicLimit()))
 const keyRetryInterval = 100 * time.Millisecond
 
 // verifyWithRetry is like verify, but lets a renewal wait if its credential can't be verified yet: the issuer may have
-// just added the signing key, or the registry may be out of date. See [Patience] for why renewals wait. The timeout
-// can't depend on the TTL, because the body isn't read until the credential is accepted.
+// just added the signing key, or the registry may be stale or not loaded yet. See [Patience] for why renewals wait. The
+// timeout can't depend on the TTL, because the body isn't read until the credential is accepted.
 func (a *Admission) verifyWithRetry(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
 	r := RecordOf(c)
 	caller, err := a.verify(c, credential, true)
