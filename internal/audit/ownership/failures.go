@@ -11,7 +11,8 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// longestFailure is how long past the lease's expiry a renewal that arrived in time is assumed to run, at most.
+// longestFailure bounds the search for failed renewals. A renewal that arrived in time is assumed to finish within
+// this long after the lease's expiry.
 const longestFailure = time.Minute
 
 // readFailures finds the owner's renewals that arrived in time but didn't extend the lease. Later renewals can't have
