@@ -36,8 +36,8 @@
 //	read           free                  E and fencing token   E and fencing token  E and fencing token
 //	force release  released              released              released             released
 //
-// A new lease has E = t + TTL and a fixed deadline D = t + 90 days. Renewing with a shorter TTL can shorten the lease.
-// A refused command changes nothing.
+// A new lease has E = t + TTL and a fixed deadline D = t + 90 days. Renewing or reacquiring with a shorter TTL can
+// shorten the lease. A refused command changes nothing.
 //
 // A project can have a lease limit. An acquire that would exceed it is refused with [LimitReached].
 //

@@ -6,7 +6,8 @@ import (
 )
 
 // ErrRecovering means that the store may have lost data and the gateways are restoring leases. For the few seconds this
-// takes, only renewals and releases by current holders are served. It wraps ErrNotApplied and ErrIsolated.
+// takes, the only lock requests served are renewals and releases by current holders. It wraps ErrNotApplied and
+// ErrIsolated.
 var ErrRecovering = fmt.Errorf("%w: leases are being recovered (%w)", ErrNotApplied, ErrIsolated)
 
 // Recoverer is a Store that restores leases after its server loses data.

@@ -19,7 +19,7 @@ var Script string
 
 // Step returns the mark's new state and the value for store.Decision.Mark. s.Lease is the mark's current record.
 // endsOwnLease indicates whether the command actually ended the caller's lease on the job's lock. The verdict alone
-// doesn't tell, because releasing a free lock succeeds with any lock token.
+// doesn't show this, because releasing a free lock succeeds with any lock token.
 func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time) (lockcore.State, lockcore.Result) {
 	current := store.Observe(s.Lease, now)
 	if c.Op != lockcore.Release {
