@@ -19,14 +19,14 @@ const (
 // adopted in the registry. 0.7.0 preserves it when rewriting a key, whereas it would drop a new field.
 const AdoptedMark = "****"
 
-// Form is a credential's format, which determines how it's verified. A hash match can't determine that, because keys
-// are adopted by hash alone: a registry manager could then take over a signed credential or revive a revoked one.
+// Form is a credential's format, which determines how it's verified. The registry sees only the hash of an adopted
+// key. If a hash match were enough, a registry manager could take over a signed credential or revive a revoked one.
 type Form int
 
 // Credential forms.
 const (
-	Adoptable Form = iota // either an adopted key or a platform token
-	Issued                // has the prefix of an issued key
+	Adoptable Form = iota // could be an adopted key or a platform token
+	Issued                // starts with an issued key's prefix and marker
 	Token                 // a JSON Web Token, with or without a prefix
 	TooShort
 	TooLong
@@ -68,7 +68,7 @@ func isToken(credential []byte) bool {
 var toBase64URL = strings.NewReplacer("+", "-", "/", "_")
 
 // ParseHash parses a hash in hex, with or without PostgreSQL's \x prefix, or in any base64 variant. Errors are worded
-// to follow a field name. They never include text, which could be a key.
+// to follow a field name. They never include the input, which could be a key.
 func ParseHash(text string) (Hash, error) {
 	decoded, err := hex.DecodeString(strings.TrimPrefix(text, `\x`))
 	if err != nil || len(decoded) != len(Hash{}) {
