@@ -32,7 +32,7 @@ func Await[T comparable](want T, read func() T) T {
 	}
 }
 
-// Receive returns the next value from a channel. It fails the test on timeout.
+// Receive returns the next value from a channel. On timeout, it ends the test with t.Fatalf.
 func Receive[T any](t testing.TB, from <-chan T, what string) (value T) {
 	t.Helper()
 	select {
@@ -43,7 +43,7 @@ func Receive[T any](t testing.TB, from <-chan T, what string) (value T) {
 	return value
 }
 
-// Wait calls a blocking function, such as a WaitGroup's Wait method. It fails the test on timeout.
+// Wait calls a blocking function, such as a WaitGroup's Wait method. On timeout, it ends the test with t.Fatalf.
 func Wait(t testing.TB, wait func(), what string) {
 	t.Helper()
 	returned := make(chan struct{})

@@ -30,8 +30,8 @@
 // # Conventions
 //
 // Helpers fail the test instead of returning an error, so call them from the test's goroutine. Other goroutines should
-// use [Client.Send], [Response.Check] and [Dial]. Helpers named Want assert a condition, and helpers named Until wait
-// for one.
+// use [Client.Send], [Response.Check] and [Dial]. Helpers with a Want prefix assert a condition, and those with an
+// Until prefix wait for one.
 //
 // Feature-specific helpers don't belong here. Keep them in their suite, or in package fixture if several suites need
 // them. `make test` compiles this package, so it must not import large libraries.

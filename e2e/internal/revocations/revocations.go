@@ -24,7 +24,7 @@ type History struct {
 
 	Limit    time.Duration // how long an Ending may take to reach a gateway
 	HasLoss  bool          // true if the fault hides confirmed changes from a gateway more than briefly
-	Repaired time.Duration // from this time on, disabled keys must be refused and all notices cleared
+	Repaired time.Duration // from this time on, disabled keys must be refused and status checks must pass
 	Readable time.Duration // from this time on, readings must succeed; 0 if the fault excuses failures
 }
 
@@ -57,7 +57,7 @@ type Look struct {
 	Critical       []string // title and text of each critical notice
 }
 
-// Refusal is a renewal that was refused, costing the holder its lock, even though the holder's key was still valid.
+// Refusal is a renewal that was refused, costing the holder its lock, even though no Ending had disabled its key.
 type Refusal struct {
 	Gateway int
 	Status  int
