@@ -7,11 +7,11 @@ func (g *Gateway) registerTrafficMetrics() {
 	g.metrics.MustRegister(
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "gateway_projects_shut_out",
-			Help: "Customers' projects whose requests are refused, whatever the cause. 0 unless most customers are refused.",
+			Help: "Customer projects whose requests are being refused for any reason. 0 unless most customers are affected.",
 		}, func() float64 { return float64(g.records.Traffic.ShutOut()) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "gateway_routes_failing",
-			Help: "Routes whose requests fail for most of their customers. The problem of all routes together counts as one.",
+			Help: "Routes that are failing for most of their customers. A problem reported for all routes combined counts as one.",
 		}, func() float64 { return float64(g.records.Traffic.FailingRoutes()) }),
 	)
 }

@@ -11,8 +11,8 @@ import (
 func NewHistory(a *auditlog.Archive) prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		to <- metric.Gauge("gateway_audit_history_writable", "0 while the audit history can't be written, otherwise 1.", boolToFloat(a.Err() == nil))
-		to <- metric.Gauge("gateway_audit_history_waiting_events", "Events that aren't in the audit history yet.", a.Waiting())
-		to <- metric.Counter("gateway_audit_history_dropped_total", "Events left out of the audit history because too many were waiting.", a.Dropped())
+		to <- metric.Gauge("gateway_audit_history_waiting_events", "Events waiting to be written to the audit history.", a.Waiting())
+		to <- metric.Counter("gateway_audit_history_dropped_total", "Events missing from the audit history because the write buffer was full.", a.Dropped())
 	})
 }
 
@@ -24,7 +24,7 @@ type historyReach struct {
 
 // NewHistoryReach returns a collector that reports how far back the audit history goes.
 func NewHistoryReach(a *auditlog.Archive) prometheus.Collector {
-	const help = "Age of the oldest event of a class in the audit history, measured every 5 minutes."
+	const help = "Age of the oldest event of each class in the audit history, measured every 5 minutes."
 	return historyReach{auditlog.NewReachMeter(a), prometheus.NewDesc("gateway_audit_history_reach_seconds", help, []string{"class"}, nil)}
 }
 

@@ -12,12 +12,12 @@ func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
 	var (
 		keys       = prometheus.NewDesc("gateway_issuer_keys", "Keys in the issuer's current key set.", labels, nil)
 		fetches    = prometheus.NewDesc("gateway_issuer_fetches_total", "Fetches of the issuer's key set, including failed ones.", labels, nil)
-		failures   = prometheus.NewDesc("gateway_issuer_failures_total", "Fetches of the issuer's key set that failed. The last good set stays active.", labels, nil)
+		failures   = prometheus.NewDesc("gateway_issuer_failures_total", "Failed fetches of the issuer's key set. The last good set stays active.", labels, nil)
 		successful = prometheus.NewDesc("gateway_issuer_last_fetch_successful",
 			"1 if the last fetch of the issuer's key set succeeded, 0 if it failed or none has finished yet.", labels, nil)
 		lastSuccess = prometheus.NewDesc("gateway_issuer_last_success_timestamp_seconds",
 			"Unix time of the last successful fetch of the issuer's key set, or 0 if there was none.", labels, nil)
-		allFailing = prometheus.NewDesc("gateway_issuers_failing", "Issuers of the policy whose key set could not be fetched at the last attempt.", nil, nil)
+		allFailing = prometheus.NewDesc("gateway_issuers_failing", "Issuers in the policy whose last key set fetch failed.", nil, nil)
 	)
 
 	collect := prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {

@@ -39,7 +39,7 @@ func NewLeases() *TopProjects {
 // NewQuotaUse returns a gauge of how much of its lock request quota each project has used.
 func NewQuotaUse() *TopProjects {
 	desc := prometheus.NewDesc("gateway_project_quota_used_ratio",
-		"Fraction of a project's locks_per_minute that is used in this minute. Exported above 0.5, for up to 20 projects.", []string{"project"}, nil)
+		"Fraction of a project's locks_per_minute used in the current minute. Exported only above 0.5, for up to 20 projects.", []string{"project"}, nil)
 	return newTopProjects(desc, time.Minute)
 }
 

@@ -48,7 +48,7 @@ type candidate struct {
 func NewRefusals(now func() time.Time) *Refusals {
 	refusals := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "gateway_quota_refusals_total",
-		Help: `Requests over a limit of their project or route. The project "other" is the sum of all but the 20 that are refused most.`,
+		Help: `Requests refused by a project or route limit. The project "other" combines all but the 20 with the most refusals.`,
 	}, []string{"project"})
 	refusals.WithLabelValues(other)
 	return &Refusals{
@@ -138,6 +138,6 @@ func projectLabel(project uuid.UUID, name string, taken func(label string) bool)
 func NewCallerRefusals(count func() int64) prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "gateway_caller_refusals_total",
-		Help: "Requests over a limit per caller. Refusals by ip_requests_per_minute aren't included.",
+		Help: "Requests refused by a per-caller limit, excluding ip_requests_per_minute.",
 	}, func() float64 { return float64(count()) })
 }

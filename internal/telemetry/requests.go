@@ -53,7 +53,7 @@ func NewRequests(expected ...RequestLabels) *Requests {
 		}, []string{"operation", "status", "code"}),
 		duration: metrics.NewHistogramVec(prometheus.HistogramOpts{
 			Name:    "gateway_request_duration_seconds",
-			Help:    "Time from the request's headers to the response's headers, without waits for a lock.",
+			Help:    "Time from request headers to response headers, excluding time spent waiting for a lock.",
 			Buckets: forwardBuckets,
 		}, []string{"operation"}),
 		series: map[RequestLabels]requestSeries{},

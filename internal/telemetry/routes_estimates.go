@@ -10,7 +10,7 @@ import (
 func newEstimatesMetric(metrics promauto.Factory) *prometheus.CounterVec {
 	return metrics.NewCounterVec(prometheus.CounterOpts{
 		Name: "gateway_route_estimated_costs_total",
-		Help: "Requests that were billed an estimate instead of the cost that the API names, by route and reason: " +
+		Help: "Requests billed at an estimated cost instead of one reported by the API, by route and reason: " +
 			"no_number, invalid_number, lowered_number, broken_off, timeout, too_many_abandoned, revocation or shutdown.",
 	}, []string{"route", "reason"})
 }

@@ -20,13 +20,13 @@ type usageMetrics struct {
 
 // NewUsage returns collectors for usage writes and for projects nearing a daily or monthly quota. name may return "".
 func NewUsage(m *usage.Meter, name func(uuid.UUID) string) []prometheus.Collector {
-	const help = "Fraction of a project's daily or monthly quota that is used across all gateways, by project name or id. " +
-		"Of a quota of requests and one of credits, the higher fraction. Exported at 0.8 or more."
+	const help = "Fraction of a project's daily or monthly quota used across all gateways, by project name or id. " +
+		"If it has both request and credit quotas, the higher fraction is reported. Exported only at 0.8 or above."
 	return []prometheus.Collector{
 		usageMetrics{m, name, prometheus.NewDesc("gateway_project_usage_ratio", help, []string{"project", "period"}, nil)},
 		prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 			to <- metric.Gauge("gateway_usage_writable", "0 while usage can't be written, otherwise 1.", boolToFloat(m.Err() == nil))
-			to <- metric.Counter("gateway_usage_dropped_total", "Requests left out of usage because too many sums were waiting.", m.Dropped())
+			to <- metric.Counter("gateway_usage_dropped_total", "Requests missing from usage because the write buffer was full.", m.Dropped())
 		}),
 	}
 }

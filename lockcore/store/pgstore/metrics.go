@@ -33,10 +33,10 @@ func (s *pgStore) Metrics() prometheus.Collector {
 		}
 
 		to <- metric.Counter("gateway_postgres_blocked_total",
-			"Times that a request was put off because another session kept its project's row locked.", s.blocks.Load())
+			"Times a request was deferred because another session held a lock on its project's row.", s.blocks.Load())
 		to <- metric.Counter("gateway_postgres_timeline_setbacks_total",
-			"Times that the primary's timeline went back, which loses leases.", s.timelineRegressions.Load())
+			"Times the primary reverted to an earlier timeline, which causes lost leases.", s.timelineRegressions.Load())
 		to <- metric.Gauge("gateway_postgres_connections", "Open connections.", int(decisions.TotalConns()+chores.TotalConns()))
-		to <- metric.Counter("gateway_postgres_connects_total", "Attempts to connect.", decisions.NewConnsCount()+chores.NewConnsCount())
+		to <- metric.Counter("gateway_postgres_connects_total", "Connection attempts.", decisions.NewConnsCount()+chores.NewConnsCount())
 	})
 }

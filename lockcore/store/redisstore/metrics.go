@@ -23,14 +23,15 @@ func (s *Store) Metrics() prometheus.Collector {
 		to <- metric.Counter("gateway_redis_pool_timeouts_total", "Batches that timed out waiting for a connection.", pool.Timeouts)
 		to <- metric.Counter("gateway_redis_connections_stale_total",
 			"Connections closed because they were idle or open for too long.", pool.StaleConns)
-		to <- metric.Counter("gateway_redis_connections_unusable_total", "Connections found broken.", pool.Unusable)
+		to <- metric.Counter("gateway_redis_connections_unusable_total", "Broken connections detected.", pool.Unusable)
 
 		r := s.Recoveries()
-		to <- metric.Counter("gateway_redis_recoveries_total", "Times this gateway found that Redis may have lost data.", r.Count)
-		to <- metric.Counter("gateway_redis_recovery_restored_total", "Leases that this gateway put back.", r.Restored)
+		to <- metric.Counter("gateway_redis_recoveries_total", "Times this gateway detected possible data loss in Redis.", r.Count)
+		to <- metric.Counter("gateway_redis_recovery_restored_total", "Leases restored by this gateway.", r.Restored)
 		to <- metric.Counter("gateway_redis_recovery_conflicts_total",
-			"Leases whose lock had been granted again before they were put back. It may have had two owners.", r.Conflicts)
-		to <- metric.Gauge("gateway_redis_recovery_remembered", "Leases and releases that this gateway remembers.", r.Remembered)
-		to <- metric.Counter("gateway_redis_recovery_forgotten_total", "Leases that this gateway forgot before their end, because it had too many to remember.", r.Forgotten)
+			"Leases whose lock was granted again before they were restored. The lock may have had two owners.", r.Conflicts)
+		to <- metric.Gauge("gateway_redis_recovery_remembered", "Leases and releases that this gateway tracks for recovery.", r.Remembered)
+		to <- metric.Counter("gateway_redis_recovery_forgotten_total",
+			"Unexpired leases that this gateway stopped tracking because there were too many.", r.Forgotten)
 	})
 }
