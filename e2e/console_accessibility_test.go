@@ -125,8 +125,8 @@ func TestConsole_IsAccessible(t *testing.T) {
 
 	for _, page := range []struct{ name, url, text, script string }{
 		{name: "overview", url: admin, text: "billing has hit"},
-		{name: "empty", url: devAdmin, text: "Take your first one"},
-		{name: "start", url: devAdmin + "/start", text: "Hold your first lock"},
+		{name: "empty", url: devAdmin, text: "Acquire your first lock"},
+		{name: "start", url: devAdmin + "/start", text: "Acquire your first lock"},
 		{name: "traffic", url: admin + "/traffic?since=1h&plan=pro", text: "/v2/search", script: "document.querySelector('details').open = true"},
 		{name: "limit", url: admin + "/traffic?since=1h&try=requests_per_minute&per_minute=5", text: "would have refused"},
 		{name: "projects", url: admin + "/projects", text: "suspended"},

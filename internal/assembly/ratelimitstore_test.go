@@ -248,7 +248,7 @@ func TestRateLimitStore_IsNamedWithoutItsPassword(t *testing.T) {
 
 	testkit.Eventually(t, "the console shows this minute's requests", func() bool {
 		r.send(0, "GET /", "")
-		return strings.Contains(adminPage(r.Gateway, project), "<b>5</b> of 5 forwarded requests used in this minute, in this region")
+		return strings.Contains(adminPage(r.Gateway, project), "<b>5</b> of 5 forwarded requests used this minute, in this region")
 	})
 
 	for _, path := range []string{"/gateways", "/status", project} {

@@ -27,7 +27,7 @@ func TestSearch_FindsKeysAndJobs(t *testing.T) {
 	}
 
 	f.keysErr = errors.New("no connection")
-	f.want("/?q=report", http.StatusOK, "Keys can't be searched now")
+	f.want("/?q=report", http.StatusOK, "Keys can't be searched right now")
 
 	f.keysErr = nil
 	f.wantOrder("/?q=Report", "<h2>Keys", "key=report", ">billing<", "key=daily-report-0", "There are 2 more",

@@ -16,7 +16,7 @@ func TestProject_ShowsItsKeysWithTheLatestUseFirst(t *testing.T) {
 	f := newFixture(t)
 	path := projectPath(f.project)
 	f.keysErr = errors.New("no connection")
-	f.want(path, http.StatusOK, "The list of keys can't be read")
+	f.want(path, http.StatusOK, "Couldn't load the key list")
 
 	used := func(project uuid.UUID, id string, ago time.Duration) keys.Row {
 		at := new(time.Now().Add(-ago))

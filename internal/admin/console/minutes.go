@@ -83,6 +83,6 @@ func minuteChart(minutes []Minute, quota Quota) Chart {
 		}
 	}
 
-	series := []Series{{"locks", "used"}, {"refused", "over the quota"}}
+	series := []Series{{"locks", "used"}, {"refused", "over quota"}}
 	return newChart("Lock requests per minute in the last hour", series, columns, quota.Limit, limitdef.LocksPerMinute)
 }

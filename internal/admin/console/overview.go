@@ -99,7 +99,7 @@ func (data *overviewData) addTraffic(rows []usage.Row, hours []Period, isDev boo
 	data.HasLocks = !data.Forwards || hasAsked || hasSome || isUnknown || isNewcomer
 
 	data.LastDay = data.Usage.shownSum(rows, last24Hours(hours[len(hours)-1].Start))
-	data.Traffic = newChart("Requests of all projects by hour", trafficSeries, trafficColumns(rows, hours), 0, "")
+	data.Traffic = newChart("Requests by hour across all projects", trafficSeries, trafficColumns(rows, hours), 0, "")
 	if !data.HasLocks {
 		data.Traffic.Series = slices.DeleteFunc(slices.Clone(trafficSeries), func(s Series) bool { return s.Class == "locks" })
 	}

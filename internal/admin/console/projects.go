@@ -50,7 +50,7 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	data := projectsData{Periods: billingPeriods(1, time.Now()), Name: strings.TrimSpace(query.Get("name")), Sort: query.Get("sort"), Usage: c.usage()}
 	chosen := slices.IndexFunc(data.Periods, func(p Period) bool { return p.ID == cmp.Or(query.Get("period"), "month") })
 	if chosen < 0 || !slices.Contains([]string{"", "limited"}, data.Sort) {
-		c.notFound(w, r, "No such list", "The periods are today, yesterday, month and last-month. The only other order is sort=limited.")
+		c.notFound(w, r, "No such list", "The period must be today, yesterday, month or last-month. The only sort option is sort=limited.")
 		return
 	}
 

@@ -17,6 +17,6 @@ issuers:
   https://login.test: {any_audience: true, scopes: [orders, stock], project_claim: tid}`)
 	f.console.Edge = func() Edge { return Edge{Routes: routing.New(configs.Settings{}, f.console.Policy()).Routes()} }
 
-	f.wantOrder("/routes", "Authorization: Token KEY", "X-Key: KEY", "?api_key=KEY", "gets the secret", "Authorization: KEY", "!unread",
+	f.wantOrder("/routes", "Authorization: Token KEY", "X-Key: KEY", "?api_key=KEY", "receives the secret", "Authorization: KEY", "!unread",
 		"any audience, scope orders and stock")
 }

@@ -12,11 +12,11 @@ type Start struct {
 // start serves the start page. The page shows a key and needs no login, so only browsers on the same machine get it.
 func (c *Console) start(w http.ResponseWriter, r *http.Request) {
 	if c.Start == nil {
-		c.notFound(w, r, "Not found", "Only gateway dev has this page, because it shows a key.")
+		c.notFound(w, r, "Not found", "This page shows a key, so it is only available with gateway dev.")
 		return
 	}
 	if !clientOf(r).IP.IsLoopback() {
-		c.notFound(w, r, "Only on the gateway's machine", "This page shows a key, so open it in a browser on the machine that runs the gateway.")
+		c.notFound(w, r, "Local access only", "This page shows a key, so open it in a browser on the machine that runs the gateway.")
 		return
 	}
 	c.render(w, r, http.StatusOK, "start", c.Start)

@@ -24,7 +24,7 @@ func timingOf(e *audit.Entry) Timing {
 	case e.Operation != audit.Forward:
 		return Timing{}
 	case e.Code == eventcode.Incomplete:
-		return Timing{Note: "This duration includes the body, until the response was interrupted."}
+		return Timing{Note: "This duration includes the response body, up to the point where it was interrupted."}
 	}
 
 	t := Timing{Text: report.Times(&e.Event), Note: "Latency is measured up to the response headers."}

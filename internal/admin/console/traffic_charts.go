@@ -43,7 +43,7 @@ func (p plot) charts(hasTimes bool) []TitledChart {
 
 	unit := " by minute"
 	if length := steps[0].End.Sub(steps[0].Start); length > time.Minute {
-		unit = " in steps of " + stepText(length)
+		unit = " per " + stepText(length)
 	}
 
 	results := func(s *report.Step) []int64 {

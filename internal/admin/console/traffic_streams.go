@@ -20,19 +20,19 @@ type streamColumn struct {
 }
 
 func streamColumns(hasTimes bool, total *report.Streams) []streamColumn {
-	const untilEnd = "From the arrival of the request to the end of the stream"
+	const untilEnd = "Time from request arrival to the end of the stream"
 	all := []streamColumn{
 		{"Streams", "", true, func(s *report.Streams) Cell { return countCell(s.Count, "") }},
 		{"Ended by API", "The API completed or aborted the stream", true, func(s *report.Streams) Cell { return countCell(s.ByAPI, "") }},
 		{"Client closed", "", true, func(s *report.Streams) Cell { return countCell(s.ByClient, "") }},
-		{"Cut by policy", "For example by a revocation or a suspension", true, func(s *report.Streams) Cell { return countCell(s.ByPolicy, "") }},
+		{"Cut by policy", "For example, by a revocation or suspension", true, func(s *report.Streams) Cell { return countCell(s.ByPolicy, "") }},
 		{"By shutdown", "Closed by a gateway shutdown", total.ByShutdown > 0, func(s *report.Streams) Cell { return countCell(s.ByShutdown, "") }},
-		{"First byte p95", "From the arrival of the request to the first byte of the body", hasTimes, func(s *report.Streams) Cell { return Cell{Text: s.FirstByteP95.String()} }},
+		{"First byte p95", "Time from request arrival to the first byte of the body", hasTimes, func(s *report.Streams) Cell { return Cell{Text: s.FirstByteP95.String()} }},
 		{"Total p50", untilEnd, hasTimes, func(s *report.Streams) Cell { return Cell{Text: s.P50.String()} }},
 		{"Total p95", untilEnd, hasTimes, func(s *report.Streams) Cell { return Cell{Text: s.P95.String()} }},
 		{"Time share", "Share of total stream time", hasTimes, func(s *report.Streams) Cell { return shareCell(s.TimeShare) }},
-		{"Sent", "Bytes to clients", hasTimes, func(s *report.Streams) Cell { return bytesCell(s.Sent) }},
-		{"Received", "Bytes from WebSocket clients", total.Received > 0, func(s *report.Streams) Cell { return bytesCell(s.Received) }},
+		{"Sent", "Bytes sent to clients", hasTimes, func(s *report.Streams) Cell { return bytesCell(s.Sent) }},
+		{"Received", "Bytes received from WebSocket clients", total.Received > 0, func(s *report.Streams) Cell { return bytesCell(s.Received) }},
 	}
 	return slices.DeleteFunc(all, func(column streamColumn) bool { return !column.isShown })
 }

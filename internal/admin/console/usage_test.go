@@ -66,11 +66,11 @@ func TestProject_ShowsUsageAndTheLimitThatWasHit(t *testing.T) {
 	f.use(busy.Start, bob, usage.Refused, usage.PerMinute, 7)
 	project := projectPath(f.project)
 
-	f.wantOrder(project, "Yesterday<b>1,000 ", "25% of 4,000", "7 over a limit", "Hours at a limit", periodPath(f.project, busy), "requests_per_minute")
+	f.wantOrder(project, "Yesterday<b>1,000 ", "25% of 4,000", "7 over a limit", "Limit hits by hour", periodPath(f.project, busy), "requests_per_minute")
 	f.wantOrder(project+"?period="+busy.ID, "Callers on "+busy.Name, ">ada<", ">bob<",
 		"<code>requests_per_minute</code> was hit</b>: 7 refused", "The current limit is 100 (default)", "ada sent 100%", "    requests_per_minute: 200", "!locks_per_minute: 1200")
 	f.wantOrder(project+"?period="+quiet.ID, ">bob<", "!>ada<", "!was hit")
-	f.want(project+"?period=14:00", http.StatusNotFound, "an hour like")
+	f.want(project+"?period=14:00", http.StatusNotFound, "an hour, like")
 }
 
 func TestProject_ShowsItsLatestErrors(t *testing.T) {
@@ -114,7 +114,7 @@ func TestProjects_AreOrderedByUseAndFoundByName(t *testing.T) {
 	f.wantOrder("/projects?name=shop-1", "Shop-19.", "Shop-1.", "11 projects")
 	f.wantOrder("/?q=shop-52", projectPath(f.project))
 	f.wantOrder("/", "Shop-2. has hit requests_per_day", "Forwarded in 24 hours</a><b>13,780<", "!All is well")
-	f.want("/projects?period=week", http.StatusNotFound, "The periods are")
+	f.want("/projects?period=week", http.StatusNotFound, "The period must be today")
 }
 
 type unreadableUsage struct{ *usage.Meter }
@@ -128,7 +128,7 @@ func TestPages_ShowNoSumsWhileUsageIsUnreadable(t *testing.T) {
 	f.acquire("report", "cron-1")
 	f.console.Usage = unreadableUsage{f.usage}
 	for _, path := range []string{"/", "/projects", projectPath(f.project)} {
-		f.wantOrder(path, "Usage can't be read", "connection refused", "!0 failed", `!data-label="forwarded"`, "!All is well")
+		f.wantOrder(path, "Usage couldn't be loaded", "connection refused", "!0 failed", `!data-label="forwarded"`, "!All is well")
 	}
 }
 
@@ -149,5 +149,5 @@ func TestUsage_NamesTheLimitPerCallerThatWasHit(t *testing.T) {
 	f.use(time.Now(), ada, usage.Refused, usage.CallerPerDay, 1)
 
 	f.wantOrder("/", "has hit caller_requests_per_day<")
-	f.wantOrder(projectPath(f.project), "Hours at a limit", "<code>caller_requests_per_day</code>", "<h2>Limits", "may send 9 requests per day")
+	f.wantOrder(projectPath(f.project), "Limit hits by hour", "<code>caller_requests_per_day</code>", "<h2>Limits", "can send 9 requests per day")
 }
