@@ -51,7 +51,7 @@ func TestKeyList_SurvivesARestartAndACopy(t *testing.T) {
 		rows["new"].WantFields(t, harness.Record{"old_secret": false, "role": "service_role"})
 
 		table := fixture.KeyList(t, g, "--project", "shop")
-		for _, want := range []string{"shop new service_role locks.manage never 20", "revoked, but never used", "only keys that were used since 20"} {
+		for _, want := range []string{"shop new service_role locks.manage never 20", "revoked, but never used", "only keys used since 20"} {
 			if !strings.Contains(table, want) || strings.Contains(table, "warning") {
 				t.Errorf("want %q and no warning: %s", want, table)
 			}

@@ -37,5 +37,5 @@ func TestSlots_RunWaitsForOne(t *testing.T) {
 	c.Read("build.slot-2").Free()
 
 	fixture.StartRun(t, c, "build", "--slots", "2", "--every", "1h", "--", "true").WantExit(125, "each holder would run the job")
-	fixture.StartRun(t, c, "build", "--slots", "0", "--", "true").WantExit(125, "--slots: use 1 to 100")
+	fixture.StartRun(t, c, "build", "--slots", "0", "--", "true").WantExit(125, "--slots: must be 1 to 100")
 }

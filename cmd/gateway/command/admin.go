@@ -39,7 +39,7 @@ type adminFlags struct {
 	address, passwordFile string
 }
 
-const passwordFileUsage = "`file` with the admin password (default: GATEWAY_ADMIN_PASSWORD_FILE)"
+const passwordFileUsage = "`file` containing the admin password (default: GATEWAY_ADMIN_PASSWORD_FILE)"
 
 func addAdminFlags(flags *flag.FlagSet) *adminFlags {
 	f := &adminFlags{}
@@ -82,7 +82,7 @@ func (p process) warnIncomplete(caveats []string) {
 // adminError formats the error from an admin request as a single line that is safe to print.
 func adminError(admin *url.URL, err error) error {
 	if errors.Is(err, adminapi.ErrPassword) {
-		return fmt.Errorf("%s: %w: specify its file with --password-file or GATEWAY_ADMIN_PASSWORD_FILE", admin.Host, err)
+		return fmt.Errorf("%s: %w: specify the password file with --password-file or GATEWAY_ADMIN_PASSWORD_FILE", admin.Host, err)
 	}
 	return fmt.Errorf("%s: %s", admin.Host, plain(strings.Join(strings.Fields(err.Error()), " ")))
 }
@@ -93,7 +93,7 @@ func queryFlag(flags *flag.FlagSet, query url.Values, name, usage string) {
 	parameter := strings.ReplaceAll(name, "-", "_")
 	flags.Func(name, usage, func(value string) error {
 		if query.Has(parameter) {
-			return errors.New("it's given more than once; keep one")
+			return errors.New("given more than once; keep one")
 		}
 		query.Set(parameter, strings.TrimSpace(value))
 		return nil

@@ -28,7 +28,7 @@ func checkLastMonth(now time.Time) error {
 		return nil
 	}
 
-	return fmt.Errorf("--month last: %s hasn't ended in UTC, which bills use: run this again at %s or later",
+	return fmt.Errorf("--month last: %s hasn't ended in UTC, the billing time zone: run this again at %s or later",
 		current.Start().Month(), current.End().In(now.Location()).Format("2006-01-02 15:04 MST"))
 }
 
@@ -50,14 +50,14 @@ func (f usageFlags) caveats(header http.Header) []string {
 func (f usageFlags) checkExact(header http.Header) error {
 	switch {
 	case f.requested.Until.IsZero():
-		return errors.New("--strict: the time range has no end; add --until, or use --month")
+		return errors.New("--strict: the time range has no end; add --until or use --month")
 	case !f.hasEnded():
 		return fmt.Errorf("--strict: the time range hasn't ended; run this again at %s UTC or later", f.requested.Until.UTC().Format(time.DateTime))
 	case coversMore(header, f.requested.Query):
-		return errors.New("--strict: the time range was widened to whole hours or days, so this is more than was asked for; " +
-			"give --since and --until as dates in UTC")
+		return errors.New("--strict: the time range was widened to whole hours or days, so it covers more than you asked for; " +
+			"set --since and --until to UTC dates")
 	case len(f.caveats(header)) > 0:
-		return errors.New("--strict: usage may be missing, as the warnings above say")
+		return errors.New("--strict: usage may be missing; see the warnings above")
 	}
 	return nil
 }

@@ -67,8 +67,8 @@ func TestUsageCommand_StrictFailsUnlessTheSpanIsExact(t *testing.T) {
 		"--since 2020-11-17 --until 2020-12-17":                "<nil>",
 		"--since 2020-11-17 --until 2020-12-17 --project acme": "usage may be missing",
 		"--since 2020-11-17 --until 2020-12-18":                "usage may be missing", // by the gateway's clock, it hasn't ended
-		"--since 2020-11-17T00:30 --until 2020-12-17":          "more than was asked for",
-		"--since 2020-11-17 --until 2020-12-16T23:30":          "more than was asked for",
+		"--since 2020-11-17T00:30 --until 2020-12-17":          "more than you asked for",
+		"--since 2020-11-17 --until 2020-12-16T23:30":          "more than you asked for",
 		"--since 2020-11-17 --until 2999-12-17":                "run this again at 2999-12-17 00:00:00 UTC",
 		"--month this":                                         "hasn't ended",
 		"--since 2020-11-17":                                   "has no end",
@@ -85,7 +85,7 @@ func TestUsageCommand_LastMonthIsNeverTheOneThatWasBilledBefore(t *testing.T) {
 	berlin := time.FixedZone("CET", 3600)
 	newYork := time.FixedZone("EST", -5*3600)
 	for now, want := range map[time.Time]string{
-		time.Date(2026, 12, 1, 0, 0, 0, 0, berlin):    "November hasn't ended in UTC, which bills use: run this again at 2026-12-01 01:00 CET",
+		time.Date(2026, 12, 1, 0, 0, 0, 0, berlin):    "November hasn't ended in UTC, the billing time zone: run this again at 2026-12-01 01:00 CET",
 		time.Date(2027, 1, 1, 0, 59, 59, 0, berlin):   "run this again at 2027-01-01 01:00 CET",
 		time.Date(2026, 12, 1, 1, 0, 0, 0, berlin):    "month=2026-11",
 		time.Date(2026, 11, 30, 23, 0, 0, 0, berlin):  "month=2026-10",

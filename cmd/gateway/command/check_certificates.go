@@ -22,7 +22,7 @@ func checkCertificates(settings configs.Settings) (warnings []string, err error)
 	}
 
 	if err := autotls.CheckFolder(settings.ACMEDir); err != nil {
-		warnings = append(warnings, fmt.Sprintf("GATEWAY_ACME_DIR: can't save certificates, so a restart may lose them: %v; use a writable folder", err))
+		warnings = append(warnings, fmt.Sprintf("GATEWAY_ACME_DIR: can't save certificates, so a restart may lose them: %v; use a writable directory", err))
 	}
 	return warnings, nil
 }
@@ -35,7 +35,7 @@ func checkCertificateFiles(settings configs.Settings) (warnings []string, err er
 	defer certificate.Close() //nolint:errcheck // only read
 
 	if err := open.CheckCertificate(certificate); err != nil {
-		return nil, fmt.Errorf("%w, so clients refuse to connect; replace it, or correct this machine's clock", err)
+		return nil, fmt.Errorf("%w, so clients refuse to connect; replace it or correct this machine's clock", err)
 	}
 	return open.CertificateWarnings(certificate), nil
 }

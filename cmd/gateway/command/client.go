@@ -16,7 +16,7 @@ import (
 const keyVariable = "LOCKS_KEY"
 
 var errClientUnset = errors.New("LOCKS_URL or LOCKS_KEY is not set: with gateway dev, run: source gateway-data/env; " +
-	"otherwise, set them to the gateway's address and to a key from gateway key create, or put the key in LOCKS_KEY_FILE")
+	"otherwise, set them to the gateway's address and a key from gateway key create, or put the key in LOCKS_KEY_FILE")
 
 // httpScheme matches the start of a valid LOCKS_URL. The clients check the rest.
 var httpScheme = regexp.MustCompile(`(?i)^https?://`)

@@ -27,7 +27,7 @@ type devShell struct {
 var posixShell = devShell{
 	file:   "env",
 	script: "export LOCKS_URL=%s\nexport LOCKS_KEY=%s\nexport GATEWAY_ADMIN_ADDR=%s\nexport PATH=\"$PATH\":%s\n",
-	usage: `To hold a lock while a command runs, paste this into another terminal, in the same folder:
+	usage: `To hold a lock while a command runs, paste this into another terminal in the same directory:
 
   source %s
   %s run demo -- sleep 30
@@ -41,7 +41,7 @@ var posixShell = devShell{
 var powerShell = devShell{
 	file:   "env.ps1",
 	script: "\ufeff$env:LOCKS_URL = %s\n$env:LOCKS_KEY = %s\n$env:GATEWAY_ADMIN_ADDR = %s\n$env:PATH += ';' + %s\n",
-	usage: `To hold a lock while a command runs, paste this into another PowerShell window, in the same folder:
+	usage: `To hold a lock while a command runs, paste this into another PowerShell window in the same directory:
 
   Get-Content -LiteralPath %s | Invoke-Expression
   & %s run demo -- powershell -Command Start-Sleep 30

@@ -28,8 +28,8 @@ func TestEventFiles_WarnAboutLinesWithLostEvents(t *testing.T) {
 	s.writeBeside(t, ".2", replacing(`"time"`, `"@timestamp"`))
 
 	s.check(t, "traffic FILE FILE.1 FILE.2", true, "line 2 of "+s.file+`.1, and 7 more like it: it looks like an event, but is missing the field "time"`)
-	s.check(t, "traffic FILE.1", false, `missing the field "time"`, "no audit events that can be read")
-	if stderr := s.check(t, "traffic FILE", true, "skipped: 1"); strings.Contains(stderr, "warning") {
+	s.check(t, "traffic FILE.1", false, `missing the field "time"`, "no readable audit events")
+	if stderr := s.check(t, "traffic FILE", true, "Skipped lines that aren't audit events: 1"); strings.Contains(stderr, "warning") {
 		t.Errorf("a file with a line of text gave %q, want no warning", stderr)
 	}
 }
@@ -38,9 +38,9 @@ func TestEventFiles_WarnAboutCopiesThatCount(t *testing.T) {
 	s := newTrafficScene(t)
 	s.writeBeside(t, ".1", replacing(`{"request_id"`, `{"level":"info","request_id"`))
 
-	s.check(t, "traffic FILE FILE.1", true, "The input overlaps", "Copies: 4.")
+	s.check(t, "traffic FILE FILE.1", true, "The input overlaps", "Duplicates: 4.")
 	s.check(t, "traffic FILE FILE.1 --try-limit requests_per_minute=1", true, "The input overlaps")
-	s.check(t, "audit --status 500 --all --file FILE FILE.1", true, "Copies: 1.")
+	s.check(t, "audit --status 500 --all --file FILE FILE.1", true, "Duplicates: 1.")
 }
 
 func TestEventFiles_SayWhichTimeTheyCover(t *testing.T) {

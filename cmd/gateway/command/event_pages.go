@@ -34,7 +34,7 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 
 	if p.file == nil {
 		if p.file, err = os.CreateTemp("", "gateway-audit-"); err != nil {
-			return fmt.Errorf("so many events need a temporary file: %w; set TMPDIR to a folder with free space", err)
+			return fmt.Errorf("a result this large needs a temporary file: %w; set TMPDIR to a directory with free space", err)
 		}
 		// Unlink the file immediately, since SIGPIPE would leave no chance to clean up. Windows can't remove an open
 		// file, so the close method tries again.
@@ -46,7 +46,7 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 		lines = append(lines, e.Line...)
 	}
 	if _, err := p.file.Write(lines); err != nil {
-		return fmt.Errorf("%w; set TMPDIR to a folder with more free space", err)
+		return fmt.Errorf("%w; set TMPDIR to a directory with more free space", err)
 	}
 
 	p.spans = append(p.spans, span{p.size, int64(len(lines))})

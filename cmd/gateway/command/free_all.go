@@ -17,7 +17,7 @@ import (
 // locksFreeAll implements "gateway locks free-all". It frees a project's locks directly in the store, bypassing the gateway.
 func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	flags := p.flags("locks free-all")
-	id := flags.String("project", "", "`UUID` of the project, or its name; required")
+	id := flags.String("project", "", "project `UUID` or name; required")
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 // operator can still free locks by UUID when either is broken.
 func (p process) projectToFree(ctx context.Context, text string) (uuid.UUID, error) {
 	if input.Clean(text) == "" {
-		return uuid.Nil, errors.New("--project is missing: add the UUID or the name of the project")
+		return uuid.Nil, errors.New("--project is missing: specify the project's UUID or name")
 	}
 	if !isName(text) {
 		return projectFlag(nil, text)
@@ -58,7 +58,7 @@ func (p process) projectToFree(ctx context.Context, text string) (uuid.UUID, err
 	if path := input.Clean(p.environ["GATEWAY_POLICY_FILE"]); path != "" {
 		var err error
 		if file, err = policy.Read(path); err != nil {
-			return uuid.Nil, fmt.Errorf("--project: a name needs a valid GATEWAY_POLICY_FILE; use the project's UUID, or correct this:\n%w", err)
+			return uuid.Nil, fmt.Errorf("--project: looking up a name requires a valid GATEWAY_POLICY_FILE; use the project's UUID, or fix this error:\n%w", err)
 		}
 	}
 

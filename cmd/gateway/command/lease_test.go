@@ -16,9 +16,9 @@ func TestLocks_AcquireRenewAndReleaseInSteps(t *testing.T) {
 	}
 	for _, step := range []struct{ args, want string }{
 		{"acquire deploy --save a", "--ttl is missing"},
-		{"acquire deploy --ttl 1s --save a", "--ttl: use 5s"},
+		{"acquire deploy --ttl 1s --save a", "--ttl: must be 5s"},
 		{"acquire deploy --ttl 30m", "--save is missing"},
-		{"acquire deploy --ttl 30m --save missing/a", "can't be saved in missing/a"},
+		{"acquire deploy --ttl 30m --save missing/a", "can't save the lease to missing/a"},
 		{"acquire deploy --ttl 30m --save notes", "notes doesn't contain a lease"},
 		{"acquire deploy --ttl 30m --save .", "isn't a regular file"},
 		{"show deploy", "deploy is free"},
@@ -36,7 +36,7 @@ func TestLocks_AcquireRenewAndReleaseInSteps(t *testing.T) {
 		{"acquire deploy --ttl 30m --save a", "Acquired"},
 		{"free deploy --yes", "Freed"},
 		{"renew a", "lock lost"},
-		{"release a", "Another holder may have worked at the same time"},
+		{"release a", "Another holder may have run at the same time"},
 		{"acquire deploy --ttl 30m --save a", "Acquired"},
 	} {
 		var out bytes.Buffer

@@ -39,13 +39,13 @@ func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 
 	sides := []history.Rows{history.RowsBeside(source), history.RowsBeside(target)}
 	if err := copyUsage(ctx, sides[0], sides[1], from.usageFile(), p.stderr); err != nil {
-		return fmt.Errorf("the copy is incomplete: it has the leases, but not all usage; it's safe to run the command again: %w", err)
+		return fmt.Errorf("the copy is incomplete: the leases were copied, but not all usage; it's safe to run the command again: %w", err)
 	}
 	if err := copyJobs(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
-		return fmt.Errorf("the copy is incomplete: it has the leases, but not all watched jobs; it's safe to run the command again: %w", err)
+		return fmt.Errorf("the copy is incomplete: the leases were copied, but not all watched jobs; it's safe to run the command again: %w", err)
 	}
 	if err := copyKeys(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
-		return fmt.Errorf("the copy is incomplete: it has the leases, but not the whole list of keys; it's safe to run the command again: %w", err)
+		return fmt.Errorf("the copy is incomplete: the leases were copied, but not the whole key list; it's safe to run the command again: %w", err)
 	}
 	return nil
 }
@@ -67,14 +67,14 @@ func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err er
 	// The history server belongs to whichever side matches GATEWAY_STORE.
 	i := slices.IndexFunc(sides, func(side *copySide) bool { return side.url == p.environ["GATEWAY_STORE"] })
 	if i < 0 {
-		fmt.Fprintf(p.stderr, "warning: usage and the lists in GATEWAY_AUDIT_HISTORY (%s) are left out, because neither FROM nor TO is GATEWAY_STORE\n", place)
+		fmt.Fprintf(p.stderr, "warning: usage and the job and key lists in GATEWAY_AUDIT_HISTORY (%s) are skipped because neither FROM nor TO is GATEWAY_STORE\n", place)
 		return keepers, nil
 	}
 
 	if err := server.load(p); err != nil {
 		return keepers, err
 	}
-	fmt.Fprintf(p.stderr, "usage and the lists of %s are in GATEWAY_AUDIT_HISTORY (%s)\n", sides[i].name, place)
+	fmt.Fprintf(p.stderr, "usage and the job and key lists for %s are in GATEWAY_AUDIT_HISTORY (%s)\n", sides[i].name, place)
 	sides[i].rowsAreElsewhere = true
 	_, keepers[i] = stores.FromSettings(server.settings)
 	return keepers, nil
@@ -94,14 +94,14 @@ func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, pr
 	caveats, err := usage.Copy(ctx, from.UsageLocation(), to.UsageLocation())
 	switch {
 	case errors.Is(err, usage.ErrNoUsage) && sourceFile != "":
-		fmt.Fprintf(progress, "warning: no usage was copied, because %s is missing or empty; a backup needs that file too. "+
-			"If the gateways have GATEWAY_AUDIT_HISTORY, set it for this command\n", sourceFile)
+		fmt.Fprintf(progress, "warning: no usage was copied because %s is missing or empty; a backup needs that file too. "+
+			"If the gateways use GATEWAY_AUDIT_HISTORY, set it for this command\n", sourceFile)
 	case errors.Is(err, usage.ErrNoUsage), errors.Is(err, usage.ErrUnreadable) && errors.Is(err, storeerr.ErrNoTables):
-		fmt.Fprintln(progress, "warning: no usage was copied, because the source has none; if the gateways have GATEWAY_AUDIT_HISTORY, set it for this command too")
+		fmt.Fprintln(progress, "warning: no usage was copied because the source has none; if the gateways use GATEWAY_AUDIT_HISTORY, set it for this command too")
 	case err != nil:
 		return err
 	default:
-		fmt.Fprintln(progress, "copied the days and months of usage")
+		fmt.Fprintln(progress, "copied daily and monthly usage")
 	}
 
 	for _, caveat := range caveats {

@@ -30,9 +30,9 @@ func (p *Plan) Apply(ctx context.Context, report func(Progress)) error {
 	case a.done == a.total:
 		return nil
 	case ctx.Err() != nil:
-		return fmt.Errorf("interrupted after %d of %d changes; repeat the command to make the rest", a.done, a.total)
+		return fmt.Errorf("interrupted after %d of %d changes; rerun the command to apply the rest", a.done, a.total)
 	}
-	return fmt.Errorf("stopped after %d of %d changes, and safe to repeat: %w", a.done, a.total, a.err)
+	return fmt.Errorf("stopped after %d of %d changes; the import is safe to repeat: %w", a.done, a.total, a.err)
 }
 
 // applier makes calls until one fails.

@@ -17,8 +17,8 @@ const (
 	removedProject note = "keys of removed projects are skipped"
 	neverAdopted   note = "revoked or expired keys that were never adopted are skipped"
 	staysEnded     note = "keys that were revoked or have expired in the registry stay that way"
-	keepsExpiry    note = "keys keep their expiry, because it can't be extended"
-	keepsPlan      note = "registered projects keep their plan; gateway project set changes it"
+	keepsExpiry    note = "keys keep their expiry because it can't be extended"
+	keepsPlan      note = "registered projects keep their plan; use gateway project set to change it"
 	skipsTitles    note = "rows above the header are skipped"
 	inUTC          note = "times without a zone are in UTC"
 )

@@ -21,12 +21,12 @@ func parsePermissions(text string) ([]string, error) {
 	for _, item := range splitList(text) {
 		switch item = strings.TrimSpace(item); {
 		case leftoverEscape.MatchString(item):
-			return nil, errors.New(`a permission has a backslash that is left over from escaping, as in \/ or \\; ` +
+			return nil, errors.New(`a permission contains a backslash left over from escaping, as in \/ or \\; ` +
 				"export the keys without escapes, as with mariadb --batch --raw")
 		case strings.ContainsAny(item, `;|'"{}[]`):
-			return nil, errors.New("permissions must be a list with commas or spaces, like orders,invoices")
+			return nil, errors.New("permissions must be a comma- or space-separated list, like orders,invoices")
 		case strings.Contains(item, ",") || strings.ContainsFunc(item, unicode.IsSpace): // splitting "view admin" would grant admin
-			return nil, errors.New("a permission has a space or a comma; rename it, as in view_orders, or make it two items of the list")
+			return nil, errors.New("a permission contains a space or a comma; rename it, as in view_orders, or split it into two list items")
 		case item != "":
 			permissions = append(permissions, item)
 		}

@@ -82,7 +82,7 @@ func (p *planner) add(row *Row) error {
 
 	if first, isRepeated := p.byKey[row.id]; isRepeated {
 		if first.projectID != id || first.revoked != row.revoked || !reflect.DeepEqual(first.adoption, row.adoption) {
-			return fmt.Errorf("line %d has the same key, with other values; keep one of them", first.line)
+			return fmt.Errorf("line %d has the same key with different values; keep one of them", first.line)
 		}
 		return nil
 	}
@@ -90,9 +90,9 @@ func (p *planner) add(row *Row) error {
 
 	switch owner := p.registered.keysByID[row.id]; {
 	case owner != nil && !owner.IsAdopted():
-		return errors.New("the registry has issued this key, so it can't be adopted; remove the row")
+		return errors.New("the registry issued this key, so it can't be adopted; remove the row")
 	case owner != nil && owner.Project != id:
-		return fmt.Errorf("project %s has adopted this key, and a key never changes its project; write that UUID, or remove the row", owner.Project)
+		return fmt.Errorf("project %s already adopted this key, and keys can't move between projects; use that UUID or remove the row", owner.Project)
 	}
 	return p.addKey(s)
 }
@@ -103,7 +103,7 @@ func (p *planner) projectOf(row *Row) (uuid.UUID, error) {
 		if first := p.byName[folded]; first == nil {
 			p.byName[folded] = row
 		} else if first.project != row.project {
-			return uuid.Nil, fmt.Errorf("the project's name in line %d %s", first.line, differsSlightly)
+			return uuid.Nil, fmt.Errorf("the project name on line %d %s", first.line, differsSlightly)
 		}
 	}
 	return p.registered.find(row.project)
@@ -170,7 +170,7 @@ func (p *planner) addLiveKey(s step, known *manager.Key) {
 func (p *planner) addProject(s step, known *manager.Project) error {
 	if first := p.byProject[s.projectID]; first != nil {
 		if first.plan != s.plan {
-			return fmt.Errorf("line %d gives this project another plan; write the same one in all its rows", first.line)
+			return fmt.Errorf("line %d gives this project a different plan; use the same plan in all its rows", first.line)
 		}
 		return nil
 	}
@@ -206,9 +206,9 @@ func (p *planner) checkLimits(mistakes *Mistakes) {
 		adopted[s.projectID]++
 		switch {
 		case live[s.projectID] == registry.MaxLiveKeys+1:
-			mistakes.add(s.line, fmt.Errorf("from here on, the project would have more than %d live keys; move the rest to other projects", registry.MaxLiveKeys))
+			mistakes.add(s.line, fmt.Errorf("starting at this row, the project would have more than %d live keys; move the rest to other projects", registry.MaxLiveKeys))
 		case adopted[s.projectID] == registry.MaxAdoptedKeys+1:
-			mistakes.add(s.line, fmt.Errorf("from here on, the project would have adopted more than %d keys; issue new keys instead", registry.MaxAdoptedKeys))
+			mistakes.add(s.line, fmt.Errorf("starting at this row, the project would have adopted more than %d keys; issue new keys instead", registry.MaxAdoptedKeys))
 		}
 	}
 }

@@ -80,7 +80,7 @@ func parseHeader(cells []string) ([]string, error) {
 		header[i] = columnNamed(cell)
 	}
 	if strings.Join(header, "") == "" {
-		return nil, errors.New("this isn't a header; begin the file with the names of its columns, like project,key")
+		return nil, errors.New("this isn't a header; start the file with the column names, like project,key")
 	}
 
 	for i, name := range header {
@@ -94,9 +94,9 @@ func parseHeader(cells []string) ([]string, error) {
 
 	switch {
 	case !slices.Contains(header, projectColumn):
-		return nil, errors.New("the header is missing the column project; add it, with each customer's name or UUID")
+		return nil, errors.New("the header is missing the project column; add it with each customer's name or UUID")
 	case slices.Contains(header, keyColumn) == slices.Contains(header, hashColumn):
-		return nil, errors.New("the header needs either the column key or the column sha256")
+		return nil, errors.New("the header needs either a key column or a sha256 column")
 	}
 	return header, nil
 }
@@ -152,7 +152,7 @@ func nameCells(header, values []string) (cells, error) {
 		isNamed := i < len(header) && header[i] != ""
 		switch {
 		case isNamed && i >= len(values):
-			return nil, fmt.Errorf("the row ends before the column %s; give it as many cells as the header, with the same separator", header[i])
+			return nil, fmt.Errorf("the row ends before the %s column; give it as many cells as the header, with the same separator", header[i])
 		case isNamed:
 			named[header[i]] = values[i]
 		case i < len(values) && values[i] != "":

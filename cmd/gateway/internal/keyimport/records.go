@@ -59,7 +59,7 @@ func splitCSV(text, separator string) (records []record, err error) {
 	for {
 		cells, err := reader.Read()
 		if bad, ok := errors.AsType[*csv.ParseError](err); ok {
-			return nil, Mistakes{{bad.StartLine, errors.New("a quote is misplaced or isn't closed; put the whole cell in quotes, and double those inside it")}}
+			return nil, Mistakes{{bad.StartLine, errors.New("a quote is misplaced or isn't closed; put the whole cell in quotes and double any quotes inside it")}}
 		}
 		if errors.Is(err, io.EOF) {
 			return records, nil

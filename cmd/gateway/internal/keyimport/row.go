@@ -99,11 +99,11 @@ func (c cells) hash() (issuedkey.Hash, error) {
 	key := c.get(keyColumn)
 	switch {
 	case key == "":
-		return issuedkey.Hash{}, errors.New("the key is missing; add it, or remove the row")
+		return issuedkey.Hash{}, errors.New("the key is missing; add it or remove the row")
 	case roundedNumber.MatchString(key):
-		return issuedkey.Hash{}, errors.New("a spreadsheet has rounded the key like a number; export it again, as text")
+		return issuedkey.Hash{}, errors.New("a spreadsheet rounded the key as if it were a number; export it again as text")
 	case strings.ContainsFunc(key, func(c rune) bool { return c <= ' ' || c > '~' || c == '"' }) || key[0] == '\'':
-		return issuedkey.Hash{}, errors.New("the key has a space, a quote or a character outside ASCII; write only the key, or use the column sha256")
+		return issuedkey.Hash{}, errors.New("the key contains a space, a quote or a non-ASCII character; include only the key, or use the sha256 column")
 	}
 	return issuedkey.HashOf([]byte(key)), nil
 }
@@ -117,7 +117,7 @@ var (
 func checkKey(key string) error {
 	switch issuedkey.FormOf([]byte(key)) {
 	case issuedkey.Issued:
-		return errors.New("a registry has issued this key, so it can't be adopted; remove the row")
+		return errors.New("a registry issued this key, so it can't be adopted; remove the row")
 	case issuedkey.Token:
 		return errors.New("the key is a JSON Web Token, which can't be adopted; add its issuer to the policy, or issue a new key")
 	case issuedkey.TooShort:
@@ -139,7 +139,7 @@ func (c cells) checkSecret(hash issuedkey.Hash, inner []issuedkey.Hash) error {
 	for _, column := range []string{projectColumn, planColumn, labelColumn, permissionsColumn} {
 		isKey := hash.Matches(c[column]) || slices.Contains(inner, issuedkey.HashOf([]byte(c[column])))
 		if isKey || (len(key) >= issuedkey.MinAdopted && strings.Contains(c[column], key)) {
-			return fmt.Errorf("the column %s has the key, which is a secret; remove it there", column)
+			return fmt.Errorf("the %s column contains the key, which is a secret; remove it from that column", column)
 		}
 	}
 	return nil
@@ -153,7 +153,7 @@ func checkProject(text string) error {
 	case isUUID:
 		return nil
 	case roundedNumber.MatchString(text):
-		return errors.New("a spreadsheet has rounded the project like a number; export it again, as text")
+		return errors.New("a spreadsheet rounded the project as if it were a number; export it again as text")
 	}
 	return registry.CheckName(text)
 }

@@ -64,7 +64,7 @@ func New(gatewayURL, key string) (*Client, error) {
 		return nil, errors.New("LOCKS_URL: not an http or https URL; use something like https://api.example.com")
 	}
 	if key == "" || strings.ContainsFunc(key, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return nil, errors.New("LOCKS_KEY or LOCKS_KEY_FILE: not a key; it has to be one word of ASCII characters, like sk-eyJhbGci")
+		return nil, errors.New("LOCKS_KEY or LOCKS_KEY_FILE: not a key; it must be ASCII with no spaces, like sk-eyJhbGci")
 	}
 
 	c := &Client{base: u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/") + "/registry", key: key}

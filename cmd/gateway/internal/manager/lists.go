@@ -111,7 +111,7 @@ func pages[T any, P entry[T]](ctx context.Context, c *Client, list string, query
 		}
 
 		if next == query.Get("cursor") {
-			return errors.New("the list doesn't advance to its next page: check that the balancer passes on the query")
+			return errors.New("the list doesn't advance to its next page: check that the balancer forwards the query string")
 		}
 		query.Set("cursor", next)
 	}

@@ -68,7 +68,7 @@ func (o *Options) CorrectOverdue() (warning string) {
 	}
 	given := o.Overdue
 	o.Overdue += o.Every
-	return fmt.Sprintf("--overdue counts from the last success, so %s is too short for --every %s: write --overdue %s, which is used instead",
+	return fmt.Sprintf("--overdue counts from the last success, so %s is too short for --every %s: using --overdue %s instead; update the flag to match",
 		humanize.Duration(given), humanize.Duration(o.Every), humanize.Duration(o.Overdue))
 }
 
@@ -77,7 +77,7 @@ func isTTL(d time.Duration) bool { return d >= lockcore.MinTTL && d <= lockcore.
 // CheckTTL returns an error if the value of --ttl is invalid.
 func CheckTTL(ttl time.Duration) error {
 	if !isTTL(ttl) {
-		return errors.New("--ttl: use 5s to 2160h (90 days)")
+		return errors.New("--ttl: must be 5s to 2160h (90 days)")
 	}
 	return nil
 }
@@ -90,15 +90,15 @@ func (o Options) Check() error {
 	case invalidTTL != nil:
 		return invalidTTL
 	case o.Grace < 0 || o.Grace > o.TTL/3:
-		return errors.New("--grace: use at most a third of the TTL, or raise --ttl")
+		return errors.New("--grace: must be at most a third of the TTL; lower it or raise --ttl")
 	case o.Timeout < 0:
-		return errors.New("--timeout: use a positive duration, or 0 for no limit")
+		return errors.New("--timeout: must be a positive duration, or 0 for no limit")
 	case o.Wait < 0:
-		return errors.New("--wait: use 0 or more")
+		return errors.New("--wait: must be 0 or more")
 	case o.BusyExit < 0 || o.BusyExit > 255:
-		return errors.New("--busy-exit: use 0 to 255")
+		return errors.New("--busy-exit: must be 0 to 255")
 	case o.Slots != 0 && o.isJob():
-		return errors.New("--slots: it can't be used with --every or --once, since each holder would run the job")
+		return errors.New("--slots: can't be used with --every or --once, since each holder would run the job")
 	}
 	return o.checkJob()
 }
@@ -106,10 +106,10 @@ func (o Options) Check() error {
 // CheckSlots returns an error if the value of --slots is invalid, or if the lock's name is too long to have slots.
 func CheckSlots(name string, count int) error {
 	if count < 1 || count > slots.Max {
-		return fmt.Errorf("--slots: use 1 to %d", slots.Max)
+		return fmt.Errorf("--slots: must be 1 to %d", slots.Max)
 	}
 	if maxName := middleware.MaxKey - len(slots.Key("", count)); len(name) > maxName {
-		return fmt.Errorf("--slots: use a name of up to %d characters", maxName)
+		return fmt.Errorf("--slots: the lock name must be at most %d characters", maxName)
 	}
 	return nil
 }
@@ -123,21 +123,21 @@ func (o Options) checkJob() error {
 
 	switch {
 	case !o.isJob() && o.Overdue != 0:
-		return errors.New("--overdue: it needs --every or --once")
+		return errors.New("--overdue: requires --every or --once")
 	case !o.isJob():
 		return nil
 	case o.Once != 0 && o.Every != 0:
-		return errors.New("--every: it replaces --once, so use only one of them")
+		return errors.New("--every: can't be used with --once; choose one")
 	case o.Once != 0 && !isTTL(o.Once):
-		return errors.New("--once: use 5s to 2160h (90 days)")
+		return errors.New("--once: must be 5s to 2160h (90 days)")
 	case o.Every != 0 && !isTTL(o.Every/2):
-		return errors.New("--every: use 10s to 180d")
+		return errors.New("--every: must be 10s to 180d")
 	case o.Every != 0 && o.Wait != NoWaitGiven && o.Wait >= o.Every/2:
-		return fmt.Errorf("--wait: use less than %v, which is half of --every; otherwise a late run would count for the next turn", o.Every/2)
+		return fmt.Errorf("--wait: must be less than %v, which is half of --every; otherwise a late run would count as the next scheduled run", o.Every/2)
 	case o.Overdue < 0 || o.Overdue > mark.MaxOverdue:
-		return errors.New("--overdue: use 1s to 400d")
+		return errors.New("--overdue: must be 1s to 400d")
 	case len(o.Name+mark.Suffix) > middleware.MaxKey:
-		return fmt.Errorf("%s: use a name of up to %d characters", name, middleware.MaxKey-len(mark.Suffix))
+		return fmt.Errorf("%s: the lock name must be at most %d characters", name, middleware.MaxKey-len(mark.Suffix))
 	}
 	return nil
 }

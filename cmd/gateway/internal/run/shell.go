@@ -31,7 +31,7 @@ func (o Options) checkCommand() (text string, code int) {
 	switch {
 	case builtIns[name] != "":
 		hint := o.shellHint(builtIns[name], builtInExample(o.Command))
-		return name + " only works in a shell, and what follows && or ; runs without the lock. " + hint, exitNotFound
+		return name + " only works in a shell, and anything after && or ; runs without the lock. " + hint, exitNotFound
 	case isMissing(err) && assignment.MatchString(name):
 		variable := assignment.FindString(name) + "..." // its value may be a secret
 		return variable + ": command not found. " + o.shellHint("sh", variable+" COMMAND"), exitNotFound
@@ -65,7 +65,7 @@ func (o Options) commandWarning() string {
 	default:
 		return ""
 	}
-	return "only " + start + " runs under the lock. What follows && or || runs without it, on every machine. " + o.shellHint("sh", line+" && COMMAND")
+	return "only " + start + " runs under the lock. Anything after && or || runs without it, on every machine. " + o.shellHint("sh", line+" && COMMAND")
 }
 
 // isMissing reports whether err means that the program wasn't found.
@@ -104,7 +104,7 @@ func builtInExample(command []string) string {
 
 // shellHint shows how to run a line in a shell under the lock.
 func (o Options) shellHint(program, line string) string {
-	return fmt.Sprintf("To run a whole line under the lock, write:\n  gateway run %s -- %s -c %s", quote(o.Arguments...), program, quote(line))
+	return fmt.Sprintf("To run a whole line under the lock, use:\n  gateway run %s -- %s -c %s", quote(o.Arguments...), program, quote(line))
 }
 
 // quote shell-quotes the words and joins them with spaces.

@@ -53,20 +53,20 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 		return Totals{}, err
 	}
 	if found := conflicts(source, target); len(found) > 0 {
-		return Totals{}, fmt.Errorf("nothing was copied, because the target has other leases for these locks; "+
+		return Totals{}, fmt.Errorf("nothing was copied because the target has other leases for these locks; "+
 			"wait until they end, or choose an empty target:%s", list(found))
 	}
 
 	if len(source.Fences) == 0 {
-		fmt.Fprintln(progress, "warning: the source has never granted a lease; check that it's the store of your gateways")
+		fmt.Fprintln(progress, "warning: the source has never granted a lease; check that it's the store your gateways use")
 	}
 	if found := outdated(source, target); len(found) > 0 {
 		fmt.Fprintf(progress, "warning: the target has granted newer leases than the source. "+
-			"If you have already moved, this copy brings back released locks; free them again:%s\n", list(found))
+			"If you have already migrated, this copy brings back released locks; free them again:%s\n", list(found))
 	}
 	if found := onlyInTarget(source, target); len(found) > 0 {
 		fmt.Fprintf(progress, "warning: the target keeps leases that the source doesn't have. "+
-			"If it was in use before, their holders may have released them since; then free them:%s\n", list(found))
+			"If it was in use before, their holders may have released them since; if so, free them:%s\n", list(found))
 	}
 	if source.standby {
 		fmt.Fprintln(progress, "warning: the source is a standby or replica, which may be missing the latest leases; copy from its primary if you can")
@@ -195,14 +195,14 @@ func split(all store.Snapshot) iter.Seq[store.Snapshot] {
 func verify(ctx context.Context, from, to Store, copied content) error {
 	source, target, err := readBoth(ctx, from, to)
 	if err != nil {
-		return fmt.Errorf("the copy isn't verified; run the command again: %w", err)
+		return fmt.Errorf("the copy couldn't be verified; run the command again: %w", err)
 	}
 
 	if found := append(missing(source, copied), missing(copied, source)...); len(found) > 0 {
-		return fmt.Errorf("the source changed during the copy; stop all its gateways, and copy to an empty target:%s", list(found))
+		return fmt.Errorf("the source changed during the copy; stop all its gateways and copy to an empty target:%s", list(found))
 	}
 	if found := missing(copied, target); len(found) > 0 {
-		return fmt.Errorf("the target has lost records; check that no gateway uses it, and run the command again:%s", list(found))
+		return fmt.Errorf("the target has lost records; check that no gateway uses it and run the command again:%s", list(found))
 	}
 	return nil
 }

@@ -70,7 +70,7 @@ func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int,
 
 	if err := h.confineAndResume(cmd.Process); err != nil {
 		_ = cmd.Process.Kill() // if that fails, it stays suspended
-		return nil, errors.New("the command didn't run, because it couldn't be put into a job object: " + err.Error())
+		return nil, errors.New("the command didn't run because it couldn't be assigned to a job object: " + err.Error())
 	}
 
 	h.running.Store(true)

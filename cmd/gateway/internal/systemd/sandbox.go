@@ -140,8 +140,8 @@ func (s Sandbox) Warning(use Use) string {
 	} else {
 		return ""
 	}
-	return use.Setting + ": the sandbox of gateway.service " + obstacle + "; " +
-		"choose another folder, or run systemctl edit gateway, and add " + remedy + " under [Service]"
+	return use.Setting + ": the gateway.service sandbox " + obstacle + "; " +
+		"choose another directory, or run systemctl edit gateway and add " + remedy + " under [Service]"
 }
 
 func (h hiddenPath) remedyFor(folder string, writes bool) string {
