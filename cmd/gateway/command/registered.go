@@ -48,9 +48,9 @@ func loadProjectsWith(ctx context.Context, settings configs.Settings, open func(
 
 	switch {
 	case errors.Is(err, storeerr.ErrInUse):
-		k.registryErr = fmt.Errorf("can't read the registry %s because it's %w, usually its gateway", settings.Registry, storeerr.ErrInUse)
+		k.registryErr = fmt.Errorf("can't see the registry %s, because it's %w, usually its gateway", settings.Registry, storeerr.ErrInUse)
 	case err != nil:
-		k.registryErr = fmt.Errorf("can't read the registry %s: %w", settings.Registry, err)
+		k.registryErr = fmt.Errorf("can't see the registry %s: %w", settings.Registry, err)
 	default:
 		k.policy = k.registry.Policy()
 	}
@@ -77,7 +77,7 @@ func (k knownProjects) unreadableWarnings() []string {
 	if k.registryErr == nil {
 		return nil
 	}
-	return []string{k.registryErr.Error() + "; its projects, suspensions and revocations are omitted, so use gateway project show to see them"}
+	return []string{k.registryErr.Error() + "; so this leaves out its projects, suspensions and revocations, which gateway project show has"}
 }
 
 // findings returns warnings about conflicts between the policy file and the registry, such as a plan that is still in

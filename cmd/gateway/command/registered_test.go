@@ -37,7 +37,7 @@ func TestRegistered_CommandsThatReadThePolicySeeTheRegistry(t *testing.T) {
 	removed := s.word("project add initech")
 	s.succeeds("project remove initech")
 
-	const unseen = "can't read the registry"
+	const unseen = "can't see the registry"
 	s.fails("key create --project acme", unseen, "use the UUID")
 	s.fails("locks free-all --project acme", unseen)
 	s.fails("policy explain "+file+" --project acme", unseen)

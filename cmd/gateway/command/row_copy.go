@@ -101,7 +101,7 @@ func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, pr
 	case err != nil:
 		return err
 	default:
-		fmt.Fprintln(progress, "copied daily and monthly usage")
+		fmt.Fprintln(progress, "copied the days and months of usage")
 	}
 
 	for _, caveat := range caveats {

@@ -25,7 +25,7 @@ func (p process) serviceHint() string {
 
 	for _, folder := range filepath.SplitList(p.environ["PATH"]) {
 		if _, err := os.Stat(filepath.Join(folder, serviceCommand)); err == nil {
-			return "\nTo use the systemd service's settings, run the command with " + serviceCommand + ", as in: sudo " + serviceCommand + " check"
+			return "\nTo use the settings of the systemd service, run the command with " + serviceCommand + ", as in: sudo " + serviceCommand + " check"
 		}
 	}
 	return ""

@@ -43,7 +43,7 @@ func (p plot) charts(hasTimes bool) []TitledChart {
 
 	unit := " by minute"
 	if length := steps[0].End.Sub(steps[0].Start); length > time.Minute {
-		unit = " per " + stepText(length)
+		unit = " in " + stepText(length) + " intervals"
 	}
 
 	results := func(s *report.Step) []int64 {
