@@ -23,7 +23,7 @@ func main() {
 		log.Fatal(err)
 	}
 	if !run.Ran {
-		log.Printf("nothing to do: %s has started it at %v", run.By, run.StartedAt)
+		log.Printf("nothing to do: %s started it at %v", run.By, run.StartedAt)
 	}
 }
 

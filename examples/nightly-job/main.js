@@ -15,4 +15,4 @@ const options = { every: 24 * hour, workTimeout: 2 * hour, signal: shutdown.sign
 const run = await locks.once('nightly-report', options, ({ lease }) => {
   console.log('writing the report, with the fencing token', lease.fencingToken)
 })
-if (!run.ran) console.log(`nothing to do: ${run.by} has started it at ${run.startedAt.toISOString()}`)
+if (!run.ran) console.log(`nothing to do: ${run.by} started it at ${run.startedAt.toISOString()}`)
