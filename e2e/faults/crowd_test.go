@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	crowdSize  = 2000
+	crowdSize  = 1000
 	bystanders = 20
 )
 

@@ -3,7 +3,6 @@ package waitline
 import (
 	"encoding/binary"
 	"math"
-	"strings"
 )
 
 // Every store uses the same record format for a queue. Numbers are big-endian. Tickets and times are floats, because
@@ -103,6 +102,19 @@ func appendNumber(b []byte, n int64) []byte {
 	return binary.BigEndian.AppendUint64(b, math.Float64bits(float64(n)))
 }
 
+// isHexDigit is a table because every poll checks the fingerprints of a whole line.
+var isHexDigit = func() (table [256]bool) {
+	for _, digit := range "0123456789abcdef" {
+		table[digit] = true
+	}
+	return table
+}()
+
 func isFingerprint(text string) bool {
-	return len(text) == waiterSize && strings.Trim(text, "0123456789abcdef") == ""
+	for i := range len(text) {
+		if !isHexDigit[text[i]] {
+			return false
+		}
+	}
+	return len(text) == waiterSize
 }

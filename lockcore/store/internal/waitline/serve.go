@@ -3,6 +3,7 @@ package waitline
 import (
 	_ "embed"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -100,7 +101,9 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 	if command.Job.Marked {
 		v.Leases = v.Leases[:1] // exclude the mark so that it's never given to a waiter
 	}
-	v.line = open(before.Line, v.ms)
+	if !v.leavesLineAlone() {
+		v.line = open(before.Line, v.ms)
+	}
 
 	chosen, state, step := v.choose()
 
@@ -158,6 +161,16 @@ type visit struct {
 // takes a waiter out of the queue early.
 func (v *visit) polls() bool  { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Acquire }
 func (v *visit) leaves() bool { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Release }
+
+// leavesLineAlone reports whether the command is a release that neither frees a lock nor ends a wait, so that the queue
+// needn't be decoded. When a crowd gives up, that's true of every waiter without a place.
+func (v *visit) leavesLineAlone() bool {
+	if v.command.Op != lockcore.Release || v.leaves() {
+		return false
+	}
+	isHeldByOther := !isFree(v.Leases[0], v.now) && v.Leases[0].Owner != v.command.Owner
+	return isHeldByOther && !strings.Contains(v.Line, v.command.Waiter)
+}
 
 // choose returns the index of the lock to act on, along with the state and command to pass to lockcore.Step.
 func (v *visit) choose() (int, lockcore.State, lockcore.Command) {

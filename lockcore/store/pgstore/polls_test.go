@@ -1,0 +1,14 @@
+package pgstore
+
+import (
+	"testing"
+	"time"
+)
+
+func TestPollLimit_GrowsWithDistance(t *testing.T) {
+	for roundTrip, want := range map[time.Duration]int{0: minPollLimit, 20 * time.Millisecond: 378, 80 * time.Millisecond: maxPollLimit} {
+		if got := pollLimitAt(roundTrip); got != want {
+			t.Errorf("with a round trip of %v, the limit is %d, want %d", roundTrip, got, want)
+		}
+	}
+}
