@@ -61,7 +61,7 @@ func (a *Archive) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 	return page, nil
 }
 
-// notBefore filters out the entries before next, which belong on a later page of older events.
+// notBefore returns the entries at or after the position next. Entries before that position belong on the next page.
 func notBefore(next audit.Position, entries []*audit.Entry) []*audit.Entry {
 	if next.IsZero() {
 		return entries

@@ -35,7 +35,7 @@ type Answer struct {
 	ReadBackTo time.Time // how far back the search got; valid only if More is set
 	Coverage   string    // description of how far back the history goes; empty if More is set
 	Short      bool      // events were dropped, or the history doesn't go back far enough
-	Expired    time.Time // retention cutoff, if the search extends to events that have aged out
+	Expired    time.Time // events before this time have aged out; zero if that doesn't affect the search
 	Omitted    string    // kinds of requests that aren't recorded
 	Incomplete string    // why events may be missing
 }
@@ -68,7 +68,7 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 	parameters := maps.Clone(q.Filters)
 	for name, t := range map[string]time.Time{"since": query.Since, "until": query.Until} {
 		if parameters.Has(name) {
-			parameters.Set(name, t.UTC().Format(time.RFC3339Nano)) // send a fixed time, since "2h" would move from page to page
+			parameters.Set(name, t.UTC().Format(time.RFC3339Nano)) // a relative time like "2h" would shift between pages
 		}
 	}
 
@@ -95,7 +95,7 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 			if lacksLockForm(query, header) {
 				a.Omitted = strings.TrimSpace(a.Omitted + " " + onlyOneLockForm)
 			}
-			a.Omitted = addOnce(a.Omitted, OmittedByMasking(query)) // 0.17.0 masks names but sends no such note
+			a.Omitted = addOnce(a.Omitted, OmittedByMasking(query)) // 0.17.0 masks names but doesn't add this note itself
 			return a, nil
 		}
 
@@ -106,8 +106,8 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 const onlyOneLockForm = "This gateway is too old to search for both the real and the masked name of the lock, so events may be missing; " +
 	"ask an upgraded one."
 
-// lacksLockForm reports whether the lock name has both a real and a masked form but the gateway searched for only one,
-// as 0.16.0 and earlier do.
+// lacksLockForm reports whether the gateway searched for only one form of the lock's name. A name that contains a
+// credential has two forms, real and masked. Gateways running 0.16.0 or earlier don't search for both.
 func lacksLockForm(q audit.Query, response http.Header) bool {
 	return hasTwoLockForms(q) && response.Get(headerLockForms) == ""
 }

@@ -46,7 +46,8 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 	}
 
 	state := a.state()
-	// Read the losses before the summaries. Otherwise a loss summarized between the two reads would be missed.
+	// Read the losses before the Gap events that summarize them. In the opposite order, both reads would miss a loss
+	// that was turned into a Gap event between them.
 	var losses history.Losses
 	if keeper, ok := a.writer.history.(lossReporter); ok {
 		var err error
@@ -63,7 +64,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 	c := Coverage{Shared: true, Reach: reachOf(state.waiting), removed: losses.Removed, silent: losses.Silent}
 	maps.Copy(c.Reach, stored)
 
-	// Also treat a class as expired if it extends to the cutoff, even if its oldest events haven't been removed yet.
+	// A class whose oldest event is at the retention cutoff also counts as expired, even if nothing has been removed yet.
 	c.cutoff = losses.Cutoff
 	c.expired = losses.Expired
 	for class, since := range stored {
@@ -83,7 +84,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 		c.lastGap = time.Now()
 	}
 
-	// A silent gateway may have lost events too, up to the time when its next write was due.
+	// A gateway that stopped writing may have lost the events between its last write and the time its next write was due.
 	c.LastDrop = c.lastGap
 	if len(c.silent) > 0 && c.silent[0].Due.After(c.LastDrop) {
 		c.LastDrop = c.silent[0].Due
@@ -149,8 +150,8 @@ func (c Coverage) String() string {
 	return strings.TrimSpace(reach + " " + c.losses(time.Time{}, nil))
 }
 
-// start returns the time of the oldest event, or the zero time if there is none. Any class that hasn't had events
-// removed early is complete from this time on, even if its own first event came later.
+// start returns the time of the oldest event in any class, or the zero time if there is none. A class whose first event
+// came later is still complete from this time on, unless some of its events were removed early.
 func (c Coverage) start() (start time.Time) {
 	for _, kind := range classNames {
 		if since, ok := c.Reach[kind.class]; ok && (start.IsZero() || since.Before(start)) {
@@ -166,7 +167,7 @@ func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	since := q.Since
 	isOwnID := q.RequestID != "" || HasOwnID(page.Entries, q.ID)
 	switch {
-	case !page.Next.IsZero(): // the time before Next belongs to the next page
+	case !page.Next.IsZero(): // losses before page.Next are reported with the next page
 		since = time.Unix(0, page.Next.UnixNano)
 	case isOwnID && since.IsZero() && len(page.Entries) > 0:
 		since = page.Entries[0].Time.Add(-retrySpan) // other attempts of the request can't be older
@@ -174,8 +175,8 @@ func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	return c.losses(since, q.Classes)
 }
 
-// For describes the parts of the coverage that could affect the result of q. If a request was found by its own request
-// id, For explains only why some of its attempts may be missing.
+// For describes the parts of the coverage that could affect the result of q. If q found a request by its
+// X-Volcano-Request-Id, the text says only why other attempts of that request may be missing.
 func (c Coverage) For(q audit.Query, page audit.Page) string {
 	switch {
 	case !HasOwnID(page.Entries, cmp.Or(q.RequestID, q.ID)):

@@ -12,8 +12,8 @@ import (
 // FailureSpan is how far back RecentFailures reads, unless it reaches one of its limits.
 const FailureSpan = 5 * time.Minute
 
-// Limits for RecentFailures. The history reads in batches, so one page may scan up to 1.5 times failureScan events, and
-// all pages together scan about 100,000.
+// Limits for RecentFailures. The history reads whole batches, so a page can overshoot failureScan by up to 50%. In
+// total, the pages scan about 100,000 events.
 const (
 	failurePages = 5
 	failureScan  = 16_000

@@ -12,7 +12,7 @@ import (
 const (
 	floodEvents = 50 // events recorded per Flood per period
 	floodPeriod = 10 * time.Second
-	maxFloods   = 1000 // floods tracked separately; any more are merged across projects
+	maxFloods   = 1000 // with this many floods, new ones are no longer tracked by project
 
 	// Even after floodEvents is reached, each caller's first few requests are recorded so that a busy caller can't hide
 	// the others.
@@ -20,10 +20,11 @@ const (
 	maxCallers      = 100  // callers tracked per Flood
 	maxCallerEvents = 2000 // cap on these extra events per period, across all floods
 
-	// Over-quota floods get more events because those customers contact support with request ids. Refusals of a known
-	// key get the same allowance, but only in the log, so that a leaked key can't be used to flush the history.
+	// Over-quota floods may record up to quotaEvents events, because those customers quote request ids when they
+	// contact support. Refusals of a known API key get the same number of log lines, but no extra events in the
+	// history. Otherwise someone with a leaked key could push other events out of the history.
 	quotaEvents    = 1000
-	maxQuotaEvents = 5000 // per-period cap across all floods, applied separately to these extra events and extra lines
+	maxQuotaEvents = 5000 // cap per period across all floods; extra events and extra log lines are capped separately
 )
 
 // Flood identifies a group of requests whose volume isn't bounded by any quota. Only the first requests in each period
@@ -34,7 +35,7 @@ type Flood struct {
 	Operation string
 	ProjectID string
 	Status    int
-	OverQuota bool // refused by a quota, and the credential isn't a public one shared by all visitors
+	OverQuota bool // refused by a quota; false for a public credential that all visitors share
 	KnownKey  bool // refused by the gateway, but the credential's owner is known
 	BrokeOff  bool // the events are interrupted responses rather than new requests
 
@@ -65,8 +66,9 @@ type floodCount struct {
 	callers  map[Caller]int // event count per caller
 }
 
-// Choose counts a request and returns where it should be recorded individually. Wherever it's left out, it's counted in
-// a summary instead. Pass LogOnly as least if the request must be logged even during a flood, and Nowhere otherwise.
+// Choose counts a request and returns the destinations that should record it individually. The other destinations only
+// count it in a summary. The least parameter is the narrowest acceptable result: LogOnly if the audit log must have the
+// request even during a flood, and Nowhere otherwise.
 func (l *Log) Choose(flood Flood, caller Caller, least Destination) Destination {
 	f := &l.floods
 	f.mu.Lock()

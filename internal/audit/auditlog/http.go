@@ -21,7 +21,7 @@ const (
 	headerCursor     = "X-Audit-Next-Cursor" // cursor for the next page, which has older events
 	headerCoverage   = "X-Audit-Coverage"    // Coverage.String; only on the last page
 	headerDropped    = "X-Audit-Dropped"     // Coverage.Dropped; only on the last page
-	headerReach      = "X-Audit-Reach"       // Coverage.ReachFor; only on the last page, if the query starts earlier
+	headerReach      = "X-Audit-Reach"       // Coverage.ReachFor; only on the last page, and only if the query goes further back
 	headerExpired    = "X-Audit-Expired"     // Coverage.ExpiredFor; only on the last page
 	headerOmitted    = "X-Audit-Omitted"     // see Search.Omitted
 	headerIncomplete = "X-Audit-Incomplete"  // why events may be missing

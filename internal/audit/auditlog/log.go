@@ -1,5 +1,5 @@
 // Package auditlog records and searches a gateway's audit events. A [Log] writes them as lines, and an [Archive] stores
-// them for searching. Only [Log.Begin] blocks a request.
+// them for searching. Recording never makes a request wait, except in [Log.Begin].
 package auditlog
 
 import (
@@ -107,8 +107,8 @@ func (l *Log) write(entry *audit.Entry) {
 	_, _ = l.queue.Write(entry.Line)
 }
 
-// isRoutine reports whether e records either a successful forwarded request that doesn't depend on a lock or the normal
-// end of a stream. Only these events may be held back for batching, because buffered events are lost in a crash.
+// isRoutine reports whether e may be buffered and written in a later batch. Buffered events are lost in a crash, so
+// only two kinds qualify: a successful forwarded request that doesn't depend on a lock, and the normal end of a stream.
 func isRoutine(e *audit.Entry) bool {
 	isOrdinaryEnd := e.Operation == audit.Stream && !eventcode.IsByGateway(e.EndedBy)
 	return (e.Operation == audit.Forward || isOrdinaryEnd) && e.OK() && e.LockKey == "" && e.Summary == ""

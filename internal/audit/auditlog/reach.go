@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	reachInterval = 5 * time.Minute // time between reads; long because some providers charge per command
+	reachInterval = 5 * time.Minute // time between reads; long because some store providers bill for each command
 	reachTimeout  = time.Second
 )
 
@@ -55,7 +55,7 @@ func (m *ReachMeter) oldest() (map[audit.Class]time.Time, error) {
 		return reachOf(m.archive.Recent()), nil
 	}
 	if err := m.archive.Err(); err != nil {
-		return nil, err // a scrape shouldn't wait for a server that is down
+		return nil, err // don't make a metrics scrape wait for an unavailable history
 	}
 
 	ctx, cancel := context.WithTimeout(context.Background(), reachTimeout)

@@ -19,8 +19,8 @@ import (
 // TrafficSpan is how far back a report reads by default. A full hour would obscure a ten-minute incident.
 const TrafficSpan = 15 * time.Minute
 
-// WithTrafficSpan returns a copy of filters with absolute start and end times. tried is the limit that the report
-// simulates, or zero if there is none. It returns an error if a time is invalid.
+// WithTrafficSpan returns a copy of filters with absolute start and end times, or an error if a time is invalid. The
+// tried parameter is the limit that the report simulates, or zero if there is none.
 func WithTrafficSpan(filters url.Values, tried report.Limit, now time.Time) (url.Values, error) {
 	var since, until time.Time
 	if err := readTimes(filters, now, &since, &until); err != nil {
@@ -64,7 +64,8 @@ func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found f
 		return report.Source{}, err
 	}
 
-	// Probe for GATEWAY_AUDIT_FORWARDED first, because the response to an errors-only search wouldn't mention it.
+	// Find out the gateway's GATEWAY_AUDIT_FORWARDED setting with a separate request. The main search may be limited to
+	// errors, and then its response wouldn't say that successes aren't recorded.
 	source := report.Source{End: query.Until}
 	if source.Omits, err = askSetting(ctx, &q); err != nil {
 		return source, err
@@ -74,7 +75,7 @@ func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found f
 
 	var incomplete string
 	answer, err := q.Ask(ctx, func(page []*audit.Entry, soFar Answer) error {
-		incomplete = cmp.Or(soFar.Incomplete, incomplete) // each page reports all losses since its own start
+		incomplete = cmp.Or(soFar.Incomplete, incomplete) // an older page also reports the losses of all newer pages
 		found(page, soFar)
 		return nil
 	})
@@ -118,8 +119,9 @@ func settingIn(omitted string) string {
 	return ""
 }
 
-// ReadTraffic pages are meant to end at trafficScan, not trafficPage. The history reads in large batches, so cutting a
-// page off at trafficPage would discard half of the events read, only to read them again for the next page.
+// Page limits for ReadTraffic. trafficPage is set high so that a page normally ends at trafficScan instead. The history
+// reads in large batches. Cutting a page off at trafficPage would discard half of the events read, and the next page
+// would have to read them again.
 const (
 	trafficScan = 5000
 	trafficPage = 15_000 // maximum number of events in memory at a time

@@ -10,8 +10,8 @@ const LeaseEnded = "lease_ended"
 
 const sentFence = "the request sent "
 
-// SentFence returns the reason for a LeaseEnded event. The reason is the only record of the fencing token that the
-// request sent, since the event's FencingToken belongs to the current lease.
+// SentFence returns the Reason text for a LeaseEnded event. That text is the only record of the fencing token that the
+// request sent, because the event's FencingToken field holds the current lease's token.
 func SentFence(token int64) string { return sentFence + strconv.FormatInt(token, 10) }
 
 // ParseSentFence is the inverse of SentFence. It returns 0 for any other reason, such as the empty one that 0.16.0 records.

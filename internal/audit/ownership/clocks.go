@@ -44,7 +44,8 @@ func (c clocks) timeOf(e *audit.Entry) requestTime {
 
 		tolerance := max(offset-least, most-offset) + time.Millisecond + age/time.Second*maxDrift // the store's time is in milliseconds
 
-		// Even a long request can prove that the clocks differ, so it's no worse than having no sample.
+		// Cap the tolerance so that a slow sample request is still preferred to no sample. Even an imprecise sample can
+		// show that the clocks differ.
 		tolerance = min(tolerance, maxSkew)
 		if isExact && tolerance <= best.tolerance {
 			best = requestTime{e.Time.Add(offset), e.End().Add(offset), tolerance}

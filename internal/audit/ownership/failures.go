@@ -11,12 +11,12 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// longestFailure bounds the search for failed renewals. A renewal that arrived in time is assumed to finish within
-// this long after the lease's expiry.
+// longestFailure is how far past a lease's expiry to search for failed renewals. A renewal that arrived before the
+// expiry is assumed to have finished by then.
 const longestFailure = time.Minute
 
-// readFailures finds the owner's renewals that arrived in time but didn't extend the lease. Later renewals can't have
-// caused the loss.
+// readFailures finds the owner's renewals that arrived before the expiry but failed to extend the lease. Renewals that
+// arrived later can't explain why the lease was lost.
 func (l *loss) readFailures(ctx context.Context) error {
 	extension := l.lease.extension
 	wasReleased := l.lease.release != nil && !l.isLate(l.lease.release)
@@ -45,13 +45,14 @@ func (l *loss) readFailures(ctx context.Context) error {
 	return err
 }
 
-// wasTimely reports whether a request arrived before both the expiry and the refusal, and definitely after the last extension.
+// wasTimely reports whether a request arrived in time to save the lease. It must have arrived before both the expiry
+// and the refusal, and definitely after the lease was last extended.
 func (l *loss) wasTimely(e *audit.Entry) bool {
 	request := l.clocks.timeOf(e)
 	seemsEarlier := request.start.Before(l.expiry()) && request.start.Before(l.clocks.timeOf(l.refusal).start)
 
-	// At least one of the two orderings must be certain. Otherwise a retry on a gateway with a slow clock could be
-	// mistaken for the cause.
+	// Even allowing for clock skew, the request must precede either the expiry or the refusal. Otherwise a later retry
+	// could be mistaken for the cause, just because its gateway's clock is behind.
 	isEarlier := seemsEarlier && (!l.mayFollowExpiry(e) || l.clocks.isBefore(e, l.refusal))
 
 	// The store's timestamp for the extension is exact even if that request waited for the lock.

@@ -20,8 +20,8 @@ const (
 	maxEvents   = 1000    // maximum events returned per query
 	maxScan     = 100_000 // maximum events scanned per query
 
-	// lookAhead is how far the search goes past a refusal. An earlier request can have a later event, if its response
-	// was slow or its gateway's clock is ahead.
+	// lookAhead is how far the search goes past a refusal. A request that preceded the refusal can still have a later
+	// timestamp if its response was slow or its gateway's clock is ahead.
 	lookAhead = 2 * maxSkew
 )
 
@@ -93,7 +93,8 @@ func (l *loss) explain(ctx context.Context) (string, error) {
 		return l.withoutLease(acquire), err
 	}
 
-	// A client may reuse its lock token, so only the order of the requests shows which lease it meant.
+	// A client may use the same lock token for several leases. Only the order of the requests shows which of them the
+	// refused request was for.
 	l.lease = own[len(own)-1]
 	needsProof := len(own) > 1 || l.lease.Start.After(l.refusal.Time)
 	if needsProof && !l.beganBeforeRefusal(l.lease) {
@@ -139,7 +140,7 @@ type loss struct {
 
 	// The owner's renewals between the lease's last extension and its expiry. During a flood, only some are recorded.
 	failed       []*audit.Entry // renewals that failed with anything but lock_ownership_lost
-	firstRefusal *audit.Entry   // first lock_ownership_lost renewal before refusal, or nil
+	firstRefusal *audit.Entry   // first renewal that got lock_ownership_lost before l.refusal did, or nil
 	hasUnread    bool           // true if the renewal search hit a limit
 	failuresErr  error          // error from the renewal search, if any
 }
@@ -151,7 +152,8 @@ func (l *loss) query(classes ...audit.Class) audit.Query {
 	}
 }
 
-// readLeases reads each class separately, so that the next owner's renewals can't hide a release.
+// readLeases reconstructs the lock's leases from its events. It queries each event class separately. In a single query,
+// the next owner's renewals could fill the page and crowd out a release.
 func (l *loss) readLeases(ctx context.Context) error {
 	var events []*audit.Entry
 	for _, class := range []audit.Class{audit.Ownership, audit.Renewal} {
@@ -228,8 +230,8 @@ func (l *loss) findOtherSlot(ctx context.Context) (*audit.Entry, error) {
 	return nil, err
 }
 
-// readUncertainty checks for gaps and unconfirmed requests that could have affected the lease or its lock token after
-// the lease's last event.
+// readUncertainty checks whether anything unrecorded could have happened to the lease or its lock token after the
+// lease's last event. It looks for gaps in the history and for failed requests that may have been applied anyway.
 func (l *loss) readUncertainty(ctx context.Context) error {
 	last := l.lastEvent()
 	q := l.query(audit.Ownership, audit.Renewal, audit.Unchanged) // a gap in any of them matters
@@ -248,7 +250,7 @@ func (l *loss) readUncertainty(ctx context.Context) error {
 	return err
 }
 
-// mayHaveApplied reports whether a failed request may have changed what the refused lock token owns.
+// mayHaveApplied reports whether a failed request may still have taken effect and changed the refused owner's leases.
 func (l *loss) mayHaveApplied(e *audit.Entry) bool {
 	isOwn := e.Owner == l.lease.owner
 	switch {

@@ -36,7 +36,7 @@ type Period struct {
 	Acquire  *audit.Entry // nil if the history doesn't have it
 	Start    time.Time
 	End      time.Time // zero while the lease lasts
-	OrLater  bool      // true if the lease lasted until End, but may have lasted longer
+	OrLater  bool      // true if End is only a lower bound
 	Ending   Ending
 	Renewals []time.Time
 
@@ -66,7 +66,7 @@ func (ev Evidence) Periods() []*Period {
 	}
 
 	for _, e := range ev.Events {
-		if e.FencingToken == 0 || e.Operation == audit.Forward { // a forwarded request may end long after the lease that fenced it
+		if e.FencingToken == 0 || e.Operation == audit.Forward { // a forwarded request can outlast its lease, so its times prove nothing
 			continue
 		}
 		if IsReservation(e) {
@@ -163,8 +163,8 @@ func (ev Evidence) ending(p, next *Period) Ending {
 		endedBy = ev.ReadAt
 	}
 
-	// The store reports a takeover only if the next acquire comes soon after the expiry, so the absence of a takeover
-	// is meaningful only in that case.
+	// The store sets TakenOver only if the next acquire comes soon after the expiry. If that acquire came later, a
+	// missing TakenOver flag says nothing about how the lease ended.
 	takeoverEnd := p.expiresAt.Add(lockcore.Grace + lockcore.TakeoverWindow)
 	followedSoon := next != nil && next.Acquire != nil && endedBy.Before(takeoverEnd)
 
@@ -173,7 +173,7 @@ func (ev Evidence) ending(p, next *Period) Ending {
 		return Unknown
 	case followedSoon && next.Acquire.TakenOver:
 		return TakenOver
-	case followedSoon && p.Acquire != nil && p.Acquire.Owner != next.Acquire.Owner: // no takeover was reported, so it didn't expire
+	case followedSoon && p.Acquire != nil && p.Acquire.Owner != next.Acquire.Owner: // an expiry would have been reported as a takeover
 		return Unknown
 	case ev.mayBeReleased(p), ev.wasLostEarly(p):
 		return Unknown
