@@ -13,17 +13,17 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )
 
-// The number of round trips that a lock request may wait for while a gateway is opening its connections. The request
-// waits for the previous batch and for a new connection. If recovery is on, its command is then rejected and retried
-// after a data loss check, which may need a new connection too. In a cluster, each primary has its own connections and
-// checks.
+// These constants are the number of round trips that a lock request may take while a gateway is opening its
+// connections. The request first waits for the previous batch and for a new connection. If recovery is on, Redis then
+// rejects the command, and the gateway must check for data loss before retrying. That check may need a new connection
+// too. In a cluster, each primary has its own connections and checks.
 const (
 	roundTripsWithoutRecovery = 8
 	roundTripsWithRecovery    = 12
 	roundTripsInCluster       = 20
 
-	// advisedWithRecovery adds a margin for a busy machine. It applies only if the timeout must be raised anyway,
-	// because a new warning would make "gateway check --strict" fail for working setups.
+	// advisedWithRecovery is roundTripsWithRecovery plus a margin for a busy machine. It affects which timeout is
+	// recommended, but not whether to warn. Otherwise, "gateway check --strict" would start failing for working setups.
 	advisedWithRecovery = 18
 )
 
@@ -72,7 +72,7 @@ func adviseOnDistance(c Config, roundTrip, timeout time.Duration) string {
 	}
 
 	advice := need.Advice(timeout)
-	if pause := need.Timeout() + time.Second; c.Recovery > 0 && c.Recovery < pause { // see setup.describe
+	if pause := need.Timeout() + time.Second; c.Recovery > 0 && c.Recovery < pause { // the pause must outlast the timeout; see setup.describe
 		advice += fmt.Sprintf(", and GATEWAY_REDIS_RECOVERY to at least %v", pause)
 	}
 	return advice
@@ -88,7 +88,7 @@ func (s *Store) measureRoundTrip(ctx context.Context) (longest time.Duration) {
 	defer client.Close() //nolint:errcheck // it has only pinged
 
 	var mu sync.Mutex
-	_ = eachPrimaryOf(ctx, client, func(ctx context.Context, server *redis.Client) error { // errors surface in the caller's other commands
+	_ = eachPrimaryOf(ctx, client, func(ctx context.Context, server *redis.Client) error { // ignore errors: the caller's other commands will report them
 		roundTrip, err := fastestPing(ctx, server)
 		mu.Lock()
 		defer mu.Unlock()

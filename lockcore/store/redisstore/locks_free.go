@@ -18,8 +18,8 @@ var freeScript string
 
 // FreeAll implements store.Freer.
 func (s *Store) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, err error) {
-	// Refuse during a recovery, because the leases may not have been restored yet. Detect one with a read that doesn't
-	// count against the quota.
+	// Refuse to free locks during a recovery, because some leases may not have been restored yet. To find out whether a
+	// recovery is in progress, send a read that doesn't count against the quota.
 	_, err = s.Decide(ctx, ratelimit.Peek(project, ratelimit.Locks), lockcore.Command{Op: lockcore.Read})
 	if errors.Is(err, store.ErrRecovering) {
 		return 0, fmt.Errorf("%w: try again in a few seconds", err)
@@ -33,8 +33,9 @@ func (s *Store) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, er
 		return 0, err
 	}
 
-	// Each run of free.lua frees up to 1,000 locks and returns how many remain and how many were held. k holds the
-	// three keys for write.lua, followed by the project's lease key prefix.
+	// Each run of free.lua frees up to 1,000 locks. It returns the number of locks left to process and the number of
+	// held locks that it freed. The slice k contains the three keys for write.lua, followed by the project's lease key
+	// prefix.
 	k := writeKeys(project, "")
 	for left := int64(1); left > 0; {
 		reply, err := s.client.Eval(ctx, s.script.Load().compose(freeScript), k[:3], k[3], s.database).Int64Slice()

@@ -21,7 +21,8 @@ const scanSize = 1000
 // nowScript returns the time in milliseconds. It runs after clock.lua.
 const nowScript = `local seconds, micros = clock() return string.format('%d', seconds * 1000 + math.floor(micros / 1000))`
 
-// Projects implements store.ProjectLister. It searches for fencing counters, which all formats have.
+// Projects implements store.ProjectLister. It finds projects by scanning for their fencing counters, which exist in
+// every version of the storage format.
 func (s *Store) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 	projects := map[uuid.UUID]int64{}
 	return projects, s.scan(ctx, "{*}:fence", func(server *redis.Client, keys []string) error {
@@ -30,7 +31,7 @@ func (s *Store) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 			return err
 		}
 
-		pipe := s.client.Pipeline() // unlike server, this client follows slot migrations
+		pipe := s.client.Pipeline() // use s.client, which follows redirects if a hash slot migrates
 
 		// A lock's score in the sorted set is the time when it becomes free, so count the scores in the future.
 		counts := map[uuid.UUID]*redis.IntCmd{}

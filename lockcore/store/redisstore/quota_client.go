@@ -7,20 +7,24 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// usesCountClient reports whether a count-only call should be kept out of the lock pipelines. There are two reasons to
-// do so. The call must not wait for replicas to confirm lock operations. And charges with totals or limit lists aren't
-// counted in advance, so each needs a call, and locks would queue behind those calls if the server is distant.
+// usesCountClient reports whether a call that only counts a request should be kept out of the lock pipelines. That is
+// necessary in two cases:
+//
+//   - Replicas have to confirm lock operations. The call must not be delayed by that wait.
+//   - The charge has totals or a list of limits. Such requests can't be counted in advance, so each one needs its own
+//     call. If Redis is distant, lock commands would queue behind those calls.
 func (s *Store) usesCountClient(charge *ratelimit.Charge) bool {
 	return s.config.MinReplicas > 0 || charge.Totals != nil || charge.Limits.Len() > 0
 }
 
 // openCountClient returns the client for the calls that usesCountClient selects.
 //
-// Whenever the main client opens a connection, recovery checks the primary before the next lock command, at a cost of
-// three round trips. A surge of forwarded requests must not trigger that, so they get their own connections. Those
-// carry no lock commands, so recovery can ignore them.
+// Whenever the main client opens a connection, the next lock command has to wait three round trips for a data loss
+// check. A surge of forwarded requests opens new connections, so those requests get a separate client. Its connections
+// carry no lock commands and therefore need no check.
 //
-// A cluster uses a single client, because probes wouldn't alert a second one to a failover.
+// In a cluster, the main client is used for everything. Health probes go through only that client, so they wouldn't
+// alert a second one to a failover.
 func (s *Store) openCountClient(c redisconn.Config) (redis.UniversalClient, error) {
 	if s.recovery == nil || s.cluster != nil {
 		return s.client, nil

@@ -10,13 +10,13 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// This file builds the keys and arguments for levels, which are totals that hold permits or a token bucket. See
-// read_with_levels in levels.lua.
+// This file builds the script keys and arguments for levels. A level is a limit whose count rises and falls: either a
+// concurrency limit or a token bucket. See read_with_levels in levels.lua.
 
 //go:embed lua/levels.lua
 var levelsScript string
 
-// periodOfQuota marks a total that isn't a level.
+// periodOfQuota is the period that tells the script that a total is a plain quota rather than a level.
 const periodOfQuota = -1
 
 func (a *attempt) hasLevels() bool {

@@ -13,11 +13,11 @@ import (
 var errOnlyCounts = fmt.Errorf("%w (%w): the rate limit store keeps no locks", store.ErrNotApplied, store.ErrIsolated)
 
 // RateLimitsAt returns an opener for a store that only counts requests and refuses all lock commands. It's exported
-// only for package stores.
+// only for use by the stores package.
 //
-// Losing counters is acceptable, so the server may evict keys and needs no persistence. MinReplicas and Recovery don't
-// apply. The store uses the same keys as [At] but never touches the recovery keys, so it can share a server with the
-// lock store.
+// Losing counters is acceptable, so Redis may evict keys and needs no persistence. The MinReplicas and Recovery fields
+// are ignored. The store uses the same Redis keys as [At] but never touches the recovery keys, so it can share a server
+// with the lock store.
 func RateLimitsAt(c Config) store.Opener {
 	c.Mode = cmp.Or(c.Mode, Single)
 	c.MinReplicas = 0

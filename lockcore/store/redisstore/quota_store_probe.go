@@ -11,8 +11,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// probeRepeats is how many times a probe retries while its counter stays at 1. A healthy cache may need one retry, if a
-// new minute starts or the key happens to be evicted.
+// probeRepeats is how many more times a probe increments its counter if the result is 1, which suggests that Redis
+// evicted the counter. Even a healthy Redis may need one repeat, because a new minute can start or the key can be
+// evicted by chance.
 const probeRepeats = 4
 
 const whyCountsAreEvicted = "Redis is at its maxmemory, and its maxmemory-policy leaves it nothing else to evict"
@@ -45,7 +46,7 @@ func (r *rateLimitStore) probe(ctx context.Context, p *primary, project uuid.UUI
 	return nil
 }
 
-// countProbe counts one request and reports whether the counter still included an earlier one.
+// countProbe increments the probe counter and reports whether it's now above 1, which shows that Redis kept an earlier increment.
 func (p *primary) countProbe(ctx context.Context, project uuid.UUID) (hasRisen bool, err error) {
 	charge := ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Limit: math.MaxInt32}
 	d, err := p.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp})

@@ -9,15 +9,17 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
-// These constants bound the memory used by restored releases, which stay in Redis for two minutes.
+// Restoring a release writes a tombstone that stays in Redis for two minutes. These constants limit how much memory the
+// tombstones use.
 const (
 	releaseSize        = 250     // bytes per release, excluding its lock key
 	releasesPercent    = 85      // percentage of maxmemory above which no releases are added
-	hiddenReleasesSize = 4 << 20 // total bytes allowed for releases if Redis hides its limit
+	hiddenReleasesSize = 4 << 20 // total bytes allowed for releases if Redis doesn't report maxmemory
 )
 
-// releaseCeiling is the maximum memory, in bytes, that Redis may be using after releases are written. restore.lua
-// enforces it, because gateways restore concurrently and may all have seen the same free memory.
+// releaseCeiling is the Redis memory usage, in bytes, that restoring releases must not exceed. It's enforced inside
+// Redis, by restore.lua. A check in the gateway isn't enough, because several gateways restore concurrently and may all
+// be counting on the same free memory.
 type releaseCeiling int64
 
 const (
@@ -25,7 +27,8 @@ const (
 	allReleases releaseCeiling = -1
 )
 
-// before returns the maximum memory usage at which the releases in changes still fit under the ceiling.
+// before returns the most memory that Redis may be using before the releases in changes are written, so that it stays
+// within the ceiling afterward.
 func (c releaseCeiling) before(changes []ledger.DueChange) int64 {
 	if c == allReleases {
 		return int64(c)
@@ -44,7 +47,7 @@ func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []l
 	switch m := redisinfo.MemoryOf(server.InfoMap(ctx, "memory").Val()); {
 	case m.IsUnlimited(), !m.IsKnown() && t.releaseBytes <= hiddenReleasesSize:
 		return allReleases
-	case m.IsKnown() && size <= m.Spare(releasesPercent): // the only check if scripts can't call INFO
+	case m.IsKnown() && size <= m.Spare(releasesPercent): // restore.lua checks again, but only if scripts can call INFO
 		return releaseCeiling(m.Share(releasesPercent))
 	default:
 		return noReleases

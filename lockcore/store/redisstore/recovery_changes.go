@@ -45,8 +45,9 @@ func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 		changes = append(changes, ledger.Release(lock, &d.Ended))
 	}
 
-	// Record a job's mark if this release wrote it or is a retry of the release that did. A retry finds the mark but
-	// ends no lease. If the first reply was lost, no gateway has recorded the mark yet.
+	// Record a job's mark if this release wrote it. Also record it if the release is a retry, which finds the mark
+	// already written and has no lease to end. The reply to the original release may have been lost, and gateways
+	// record changes only when they get a reply, so the mark may not be in any ledger yet.
 	confirmsMark := call.Command.Op == lockcore.Release && d.Mark.Held() && !d.Ended.Held()
 	if d.Mark.Verdict == lockcore.Granted || confirmsMark {
 		lock.Key += mark.Suffix

@@ -12,23 +12,24 @@ import (
 // maxResentReleases limits how many releases one check resends, because renewals may be waiting for the check.
 const maxResentReleases = 10 * restoreBatch
 
-// leftOutReleases holds the releases that Redis had no memory for. Another gateway may still restore the matching
-// leases, leaving locks that are taken but that no client holds. The watcher therefore resends these releases on every
-// check. If the lease has reappeared, the release deletes it, which needs no memory.
+// leftOutReleases holds the releases that couldn't be restored because Redis was low on memory. Another gateway may
+// still restore the leases that they ended, which would block locks that no client is using. The watcher therefore
+// resends these releases on every check. If a lease has reappeared, its release deletes it, which needs no memory.
 //
-// Resending stops when the pause ends. After that, a client that reuses its lock token can acquire a restored lease.
-// The lease keeps its fencing token, so the old release would end it and the lock could get a second owner.
+// Resending is safe only until the recovery pause ends. After that, a client that reuses its lock token can acquire a
+// restored lease, which keeps its fencing token. The old release would still match that lease and end it, so the lock
+// could get a second owner.
 //
-// We can't simply ignore the memory limit for releases of other gateways' leases. If those gateways have stopped, their
-// leases never arrive, and the releases alone would fill Redis or make it evict leases.
+// It might seem simpler to ignore the memory limit when another gateway granted the lease. But if that gateway has
+// stopped, its leases are never restored, and the releases alone would fill Redis or make it evict leases.
 type leftOutReleases struct {
 	releases    []ledger.DueChange // in sending order
 	epoch       int64
 	pausedUntil int64 // end of the pause as of the last check, in microseconds
 }
 
-// trackPause drops the releases unless e shows that the pause has been continuous since the last check. There can be a
-// gap, because a late gateway can extend a pause that has already ended.
+// trackPause discards the releases if the recovery pause may have ended at any point since the last check. It isn't
+// enough that grants are paused now, because a late gateway can restart a pause that had already ended.
 func (l *leftOutReleases) trackPause(e *epoch) {
 	if e.id != l.epoch || e.now >= min(l.pausedUntil, e.pausedUntil) {
 		l.releases = nil
@@ -43,7 +44,8 @@ func (w *watcher) resendReleases(server *redis.Client) error {
 	l := &w.leftOut
 	next := l.releases[:min(len(l.releases), maxResentReleases)]
 
-	// If Redis hides its limit, the first attempt already used up the memory budget for releases.
+	// If Redis doesn't report maxmemory, releases have a fixed memory budget. Start with that budget spent, because the
+	// original restore used it up.
 	t := tally{deadline: l.pausedUntil, releaseBytes: hiddenReleasesSize}
 	for batch := range slices.Chunk(next, restoreBatch) {
 		if err := w.restoreChanges(server, e, batch, &t); err != nil {

@@ -42,7 +42,7 @@ func eachPrimaryOf(ctx context.Context, client redis.UniversalClient, do func(co
 	return do(ctx, client.(*redis.Client)) //nolint:errcheck,forcetypeassert // redisconn opens no other kind
 }
 
-// probes yields one project for each of a cluster's 16384 slots. All of them satisfy store.IsProbe.
+// probes yields one dummy project ID for each of a cluster's 16384 hash slots. All of them satisfy store.IsProbe.
 func probes(yield func(uuid.UUID) bool) {
 	const bits = 0x263777 // each combination of these 14 bits in a project's id hashes to a different slot
 	project := uuid.Max
@@ -56,8 +56,8 @@ func probes(yield func(uuid.UUID) bool) {
 	}
 }
 
-// probesAt yields each probe project whose slot the primary at addr owns, along with that primary's client. The order
-// is the same on every gateway.
+// probesAt yields the probe projects that hash to the primary at addr, along with that primary's client. The order is
+// the same on every gateway.
 func (s *Store) probesAt(ctx context.Context, addr string) iter.Seq2[uuid.UUID, *redis.Client] {
 	return func(yield func(uuid.UUID, *redis.Client) bool) {
 		if only, ok := s.client.(*redis.Client); ok {
