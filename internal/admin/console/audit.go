@@ -58,8 +58,8 @@ func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, http.StatusOK, "audit", data)
 }
 
-// auditQuery builds the query for one page of results. With no filters, the query matches the latest events. The all
-// argument holds every request parameter, but only the limit and cursor are read from it.
+// auditQuery builds the query for one page of results. With no filters, the query matches the latest events. The limit
+// and cursor come from the last argument, which holds all of the request's query parameters.
 func (c *Console) auditQuery(filters, all url.Values) (audit.Query, error) {
 	values := url.Values{"limit": {cmp.Or(all.Get("limit"), strconv.Itoa(pageEvents))}, "cursor": {all.Get("cursor")}}
 	maps.Copy(values, filters)

@@ -33,8 +33,8 @@ type foundRequests struct {
 	Problem error // why the history can't be read
 }
 
-// findByName returns the projects, keys and jobs whose name or id contains text, ignoring case, along with the requests
-// whose id is text.
+// findByName returns the projects, API keys and jobs whose name or id contains the given text, ignoring case. It also
+// looks up the text as a request id.
 func (c *Console) findByName(ctx context.Context, text string) (found SearchResults) {
 	if text == "" {
 		return found

@@ -10,7 +10,7 @@ import (
 
 const maxKeys = 50
 
-// KeyTable is a list of keys on a page.
+// KeyTable is a list of API keys on a page.
 type KeyTable struct {
 	Rows    []KeyRow
 	More    int       // number of keys that aren't shown
@@ -19,7 +19,7 @@ type KeyTable struct {
 	Problem error     // why the list can't be read
 }
 
-// KeyRow is a key with its state.
+// KeyRow is an API key and its state.
 type KeyRow struct {
 	keys.Row
 	In     Project
@@ -33,8 +33,8 @@ func (c *Console) allKeys(ctx context.Context) (keys.List, error) {
 	return c.keyList.Get(struct{}{}, func() (keys.List, error) { return c.Keys(ctx) })
 }
 
-// usedKeys returns a table of one project's keys, most recently used first. To avoid listing a key twice, it omits the
-// keys in issued and records their last use there instead.
+// usedKeys returns a table of one project's API keys, most recently used first. Keys in the issued slice have their own
+// table, so usedKeys leaves them out and only updates their last-use information.
 func (c *Console) usedKeys(list keys.List, issued []IssuedKey) KeyTable {
 	list.Rows = slices.DeleteFunc(list.Rows, func(row keys.Row) bool {
 		i := slices.IndexFunc(issued, func(key IssuedKey) bool { return key.ID == row.KeyID })

@@ -10,7 +10,8 @@ import (
 // A lease is overdue once overduePercent of its TTL has elapsed. Holders normally renew after a third of the TTL.
 const overduePercent = 60
 
-// A lease with a TTL up to shortTTL is expected to be renewed. The holder of a longer one may never intend to renew it.
+// shortTTL is the longest TTL for which the holder is assumed to renew its lease. A holder that chose a longer TTL may
+// never intend to renew.
 const shortTTL = time.Minute
 
 // Lease is a snapshot of a lock's current lease.
@@ -54,7 +55,8 @@ func (l Lease) Overdue() bool {
 // Ended reports whether the lease has ended, but the lock isn't free yet.
 func (l Lease) Ended() bool { return !l.Reserved() && !l.At.Before(l.ExpiresAt) }
 
-// learnTTL sets l.TTL from e if e acquired or renewed this lease, and reports whether it did so. e may be nil.
+// learnTTL copies the TTL from the event if the event is an acquire or renewal of this lease. It reports whether it
+// copied the TTL. The event may be nil.
 func (l *Lease) learnTTL(e *audit.Entry) bool {
 	if e == nil || !e.Extends() || e.FencingToken != l.FencingToken {
 		return false

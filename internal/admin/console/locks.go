@@ -40,22 +40,23 @@ type locksData struct {
 	ListProblem error         // why projects may be missing
 	ListAge     time.Duration // age of the project list; 0 if it's fresh
 	Elsewhere   bool          // true if projects on other pages hold locks
-	Held        int64         // number of locks and marks in all projects
+	Held        int64         // number of held locks and job completion marks across all projects
 
 	Rows, Done []Row // held locks and job completion marks, respectively
 	More       bool  // true if these projects have locks that aren't shown
 	Unread     bool  // true if some project's locks couldn't be read
 }
 
-// readLockList reads the locks whose names start with search, for one page of projects. Exact matches are included from
-// every project.
+// readLockList reads the locks whose names start with the search text, for one page of projects. It also includes exact
+// matches from projects on other pages.
 func (c *Console) readLockList(ctx context.Context, search string, from int) locksData {
 	h := c.history()
 	data := locksData{Search: search, From: from, History: h}
 	stored := c.listProjects(ctx)
 	projects := data.choosePage(c.projectsByLocks(stored), stored)
 
-	// Read contended locks and exact matches by name, since they may not be on their project's first page of locks.
+	// Only the first page of each project's locks is listed below. That page may not include contended locks or exact
+	// matches, so read those individually by name.
 	recent := audit.Query{Classes: []audit.Class{audit.Unchanged}, Since: time.Now().Add(-contentionWindow), Limit: maxRefusals}
 	refused := refusedByLock(h.find(ctx, recent).Entries)
 	extra := mostRefused(refused, mask.Name(search))
@@ -69,8 +70,8 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	rows, done := splitMarks(c.readLocks(ctx, &data, projects, extra))
 	c.addDemand(rows, refused)
 
-	// Sort before addTTLs, so that the most urgent rows get their TTL first if time runs out. Sort again afterwards,
-	// because a TTL can show that a lease is overdue, which makes it more urgent.
+	// Sort twice. The first sort makes addTTLs start with the most urgent rows, in case it runs out of time. The second
+	// is needed because a TTL can reveal that a lease is overdue, which makes its row more urgent.
 	order := exactFirst(search)
 	slices.SortFunc(rows, order)
 	c.addTTLs(ctx, h, rows)
@@ -99,8 +100,8 @@ func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID 
 	return all[data.From:end]
 }
 
-// readLocks returns each project's first page of locks, plus any locks in extra that are held. It records store errors
-// and latency in data.
+// readLocks returns each project's first page of locks, plus any of the extra locks that are currently held. It records
+// store errors and latency in data.
 func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uuid.UUID, extra []store.LockID) []Row {
 	ctx, cancel := context.WithTimeout(ctx, c.StoreTimeout)
 	defer cancel()

@@ -29,8 +29,8 @@ type projectMinute struct {
 }
 
 // readMinutes returns a project's per-minute lock quota usage for the last hour, based on its latest events. For a busy
-// project, those events don't cover the whole hour, so it also reads the last few events of each earlier minute, which
-// record how much of the quota was used.
+// project, those events don't cover the whole hour, so readMinutes also reads the last few events of each earlier
+// minute. A few are enough because each event records how much of the quota had been used.
 func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID, latest audit.Page) []Minute {
 	current := time.Now().Truncate(time.Minute)
 	minutes := make([]Minute, plotMinutes)
@@ -38,7 +38,7 @@ func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID
 		m := &minutes[i]
 		m.Start = current.Add(time.Duration(i-plotMinutes+1) * time.Minute)
 		end := audit.Position{UnixNano: m.Start.Add(time.Minute).UnixNano()}
-		if end.UnixNano > latest.Next.UnixNano { // latest covers at least part of this minute
+		if end.UnixNano > latest.Next.UnixNano { // the latest events cover at least part of this minute
 			m.count(latest.Entries)
 			continue
 		}
@@ -57,8 +57,8 @@ func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID
 	return minutes
 }
 
-// count adds the requests that both began and ended in this minute. It skips requests that span two minutes, since they
-// may report the other minute's quota.
+// count updates m from the requests that both began and ended in this minute. It skips requests that span two minutes,
+// since their events may report the other minute's quota usage.
 func (m *Minute) count(events []*audit.Entry) {
 	for _, e := range events {
 		if e.Time.Before(m.Start) || e.End().Sub(m.Start) >= time.Minute {
@@ -71,7 +71,8 @@ func (m *Minute) count(events []*audit.Entry) {
 	}
 }
 
-// minuteChart plots lock quota usage per minute. The current minute's value is taken from quota, which was read from the store.
+// minuteChart plots lock quota usage per minute. For the current minute, it uses the given quota, which comes from the
+// store rather than the audit history.
 func minuteChart(minutes []Minute, quota Quota) Chart {
 	minutes[plotMinutes-1].Used = quota.Used
 

@@ -22,7 +22,7 @@ func (d *searchData) mayLackLocks() bool {
 }
 
 // onlyMatch returns the path to redirect to if the only search result is an exact match. It returns "" if there are
-// other results or part of the search failed, since the user needs to see that.
+// other results or part of the search failed, because a redirect would hide that from the user.
 func (d *searchData) onlyMatch() string {
 	f := &d.Found
 	hasFailed := d.mayLackLocks() || cmp.Or(f.Keys.Problem, f.Jobs.Problem, f.Requests.Problem) != nil
@@ -44,9 +44,9 @@ func (d *searchData) onlyMatch() string {
 	return "" // a partial match, or a key id (keys don't have their own page)
 }
 
-// requestsPath returns the path of the request page for events. The path contains only the matching id, since text may
-// be an entire pasted error message. It returns "" if text contains ids of different requests or the id can't be used
-// in a path.
+// requestsPath returns the path of the request page that shows the given events. The search text may be an entire
+// pasted error message, so the path contains only the matching id. The result is "" if the text contains the ids of
+// different requests, or if the id can't be used in a path.
 func requestsPath(events []EventRow, text string) string {
 	for _, id := range events[0].IDs() {
 		lacksID := func(e EventRow) bool { return !requestid.Matches(id, e.IDs()...) }

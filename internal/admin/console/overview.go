@@ -21,7 +21,7 @@ type overviewData struct {
 	Critical string // title of the first critical notice; may be empty
 	Failures string // one-sentence summary of recent failures; may be empty
 
-	Above, Below []health.Notice // Notices shown above and below Failures
+	Above, Below []health.Notice // the notices shown above and below the failure summary
 
 	Usage    *Usage
 	LastDay  Sum
@@ -95,7 +95,7 @@ func (data *overviewData) addTraffic(rows []usage.Row, hours []Period, isDev boo
 	hasAsked := all.LockRequests+all.LockLimited > 0
 	hasSome := data.Held > 0 || len(data.Rows)+len(data.Done) > 0
 	isUnknown := data.Problem != nil || data.ListProblem != nil || data.Unread
-	isNewcomer := isDev && all.Requests == 0 // the empty lock list links to the start page
+	isNewcomer := isDev && all.Requests == 0 // show new users the empty lock list, which links to the start page
 	data.HasLocks = !data.Forwards || hasAsked || hasSome || isUnknown || isNewcomer
 
 	data.LastDay = data.Usage.shownSum(rows, last24Hours(hours[len(hours)-1].Start))

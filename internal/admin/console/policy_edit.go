@@ -23,8 +23,9 @@ type PolicyEdit struct {
 	Text    string
 }
 
-// setLimit returns the edit that sets a project's limit in the text of a policy file. A fixed snippet wouldn't do, because
-// YAML rejects repeated keys and inconsistent indentation.
+// setLimit returns the edit that sets a project's limit in the text of a policy file. The edit has to be tailored to
+// the file, because pasting a generic snippet could produce duplicate keys or inconsistent indentation, which YAML
+// rejects.
 func setLimit(text string, project uuid.UUID, field string, quota int64) PolicyEdit {
 	var document yaml.Node
 	if len(text) > maxEditedPolicy || yaml.Unmarshal([]byte(text), &document) != nil {
@@ -96,7 +97,7 @@ func nested(keys []string, indent int, value int64) string {
 // apply returns the text of the policy file after the edit.
 func (e PolicyEdit) apply(text string) string {
 	lines := strings.Split(text, "\n")
-	end := min(e.Line, len(lines)) // the YAML parser may count more lines, since it also recognizes Unicode line breaks
+	end := min(e.Line, len(lines)) // e.Line can be too high, since the YAML parser also counts Unicode line breaks
 	kept := end
 	if e.Replace {
 		kept--

@@ -19,7 +19,7 @@ import (
 
 const (
 	listTimeout     = time.Minute
-	listReuseFactor = 20              // to limit store load, a listing is cached for this multiple of the time it took
+	listReuseFactor = 20              // a listing is cached 20 times as long as it took to read, to limit store load
 	listFresh       = 5 * time.Second // pages show the list's age once it's older than this
 )
 
@@ -28,8 +28,8 @@ var (
 	errSlowList = errors.New("the store is still listing them")
 )
 
-// listing is one attempt to list the store's projects. It may scan the whole store, so all pages share it, and it keeps
-// running even if the page that started it stops waiting.
+// listing is one attempt to list the store's projects. An attempt may scan the whole store, which is expensive, so all
+// pages share it. It keeps running even if the page that started it stops waiting.
 type listing struct {
 	done    chan struct{} // closed when the other fields are set
 	ids     []uuid.UUID   // all projects, starting with those that hold locks
@@ -78,8 +78,8 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 	}
 }
 
-// read populates l. It doesn't use the request's context, even for its values, because Fiber apps reuse that context
-// for other requests.
+// read lists the store's projects into l. It may outlive the request, so it doesn't use the request's context, not even
+// for its values: Fiber apps reuse that context for other requests.
 func (p *projectList) read(lister store.ProjectLister, l *listing) {
 	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
 	defer cancel()

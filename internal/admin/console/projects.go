@@ -87,7 +87,7 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 // project, whereas ProjectRows are built only for the current page.
 type listedProject struct {
 	id   uuid.UUID
-	used *usage.Row // shared with other requests
+	used *usage.Row // shared with other requests; must not be modified
 }
 
 // matchingProjects returns the projects that match the name filter, busiest first. Projects that are in the policy or
@@ -152,8 +152,8 @@ func (row *ProjectRow) readBillingMonth(ctx context.Context, u *Usage, month Per
 	row.Unread = u.Problem != nil
 }
 
-// matches reports whether folded is a substring of the project's name or a prefix of its id. The caller must normalize
-// it with [spelling.Fold].
+// matches reports whether the search text is a substring of the project's name or a prefix of its id. The caller must
+// first normalize the text with [spelling.Fold].
 func (p Project) matches(folded string) bool {
 	return strings.Contains(spelling.Fold(p.Name), folded) || strings.HasPrefix(p.ID.String(), folded)
 }

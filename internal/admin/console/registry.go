@@ -61,7 +61,7 @@ func (c *Console) readRegistration(ctx context.Context, project uuid.UUID) (r Re
 	r.Keys = keys[:min(len(keys), maxKeys)]
 	r.MoreKeys = len(keys) - len(r.Keys)
 
-	if !c.Registry.Status().Up { // a read would only make the page wait
+	if !c.Registry.Status().Up { // don't make the page wait for a read that is likely to fail
 		r.Problem = errRegistryDown
 		return r
 	}
@@ -69,7 +69,8 @@ func (c *Console) readRegistration(ctx context.Context, project uuid.UUID) (r Re
 	return r
 }
 
-// issuedKeys returns the keys with their status. It omits revoked signed keys, which appear in the table of used keys.
+// issuedKeys returns the keys with their status. It skips the entries that record the revocation of a signed key,
+// because signed keys are shown in the table of used keys instead.
 func issuedKeys(all []registry.Key) (keys []IssuedKey) {
 	for _, key := range all {
 		status := "ok"
@@ -88,8 +89,8 @@ func issuedKeys(all []registry.Key) (keys []IssuedKey) {
 	return keys
 }
 
-// readChanges returns a project's latest changes. It has to read all of them, because a change stores only the new
-// state and must be compared with the previous state to describe it.
+// readChanges returns a project's latest changes. Each change stores only the new state, so describing it requires the
+// previous state. readChanges therefore replays the project's entire history.
 func (c *Console) readChanges(ctx context.Context, project uuid.UUID) (list ChangeList, err error) {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()

@@ -9,7 +9,8 @@ type Start struct {
 	Program string // shell-quoted path of the gateway binary
 }
 
-// start serves the start page. The page shows a key and needs no login, so only browsers on the same machine get it.
+// start serves the start page. The page shows an API key without requiring a login, so it's served only to browsers on
+// the same machine.
 func (c *Console) start(w http.ResponseWriter, r *http.Request) {
 	if c.Start == nil {
 		c.notFound(w, r, "Not found", "This page shows a key, so it is only available with gateway dev.")

@@ -42,8 +42,8 @@ func (t Timeline) Latest() []Bar {
 	return bars
 }
 
-// newTimeline lays out the latest leases and the refusals in events on a timeline that ends at now. The leases must be
-// sorted oldest first.
+// newTimeline lays out the latest leases and the refused requests on a timeline that ends at the given time. The leases
+// must be sorted oldest first.
 func newTimeline(all []*ownership.Period, events []*audit.Entry, now time.Time) Timeline {
 	all = all[max(0, len(all)-maxPeriods):]
 	past := minTimelineSpan

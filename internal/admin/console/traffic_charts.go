@@ -93,7 +93,7 @@ func (p plot) percentileChart(label string) Chart {
 	return chart
 }
 
-// stepColumns returns a column for each step. Each column links to v narrowed to that step's time range.
+// stepColumns returns a chart column for each step. Each column links to the same view, narrowed to that step's time range.
 func stepColumns(v view, steps []report.Step, values func(*report.Step) []int64) (columns []Column) {
 	length := steps[0].End.Sub(steps[0].Start)
 	every := tickInterval(length, len(steps))

@@ -43,7 +43,7 @@ func bytesCell(n int64) Cell {
 	return cell
 }
 
-// streamTable returns nil if no stream has ended.
+// streamTable builds the table of ended streams. It returns nil if there are none.
 func (c *Console) streamTable(v view, a *answer, table report.Table) *StreamTable {
 	streams := table.Streams
 	if streams == nil {
@@ -75,7 +75,7 @@ func (c *Console) streamTable(v view, a *answer, table report.Table) *StreamTabl
 	return &StreamTable{streams.Note, t}
 }
 
-// withStreams returns shown with a cell of stream statistics added for each column.
+// withStreams appends one cell of stream statistics per column to the row and returns the row.
 func withStreams(shown ReportRow, s *report.Streams, columns []streamColumn) ReportRow {
 	for _, column := range columns {
 		cell := column.cell(s)

@@ -73,8 +73,8 @@ func (c *Console) showTrial(data *trafficData, v view, a *answer) {
 	}
 }
 
-// kindOf determines whether name, from a row of a dry run, is a project, a client address or a user. Per-caller limits
-// apply to both users and visitors, and visitors are identified by IP address or network.
+// kindOf determines whether a row of a dry run names a project, a client address or a user. The rows for a per-caller
+// limit mix users and visitors, but a visitor's name is always an IP address or network.
 func kindOf(limit report.Limit, name string) report.By {
 	_, addressErr := netip.ParseAddr(name)
 	_, networkErr := netip.ParsePrefix(name)

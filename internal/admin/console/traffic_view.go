@@ -91,8 +91,8 @@ func (v view) during(start, end time.Time) view {
 	return v.with("since", start.UTC().Format(report.MinuteLayout)).with("until", end.UTC().Format(report.MinuteLayout))
 }
 
-// drillDown returns a view that breaks down v's requests by project or, if v is already filtered by project, by the
-// next unfiltered dimension.
+// drillDown returns a view that breaks down v's requests further. It groups them by project, endpoint or API key,
+// choosing the first that v doesn't already filter on. As a last resort, it groups them by status.
 func (v view) drillDown() view {
 	switch {
 	case !v.has("project"):

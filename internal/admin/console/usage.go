@@ -19,11 +19,11 @@ const (
 
 var trafficSeries = []Series{{"used", "forwarded"}, {"failed", "failed at the API"}, {"locks", "lock requests"}, {"refused", "over a limit"}}
 
-// Usage reads usage on behalf of one page and collects any read error and caveats about incomplete totals.
+// Usage reads usage records on behalf of one page. It keeps any read error, along with warnings about incomplete totals.
 type Usage struct {
 	Problem error
 	Caveats []string
-	Began   time.Time // when counting began, if a query started earlier than that; shown only with the affected totals
+	Began   time.Time // when usage counting began, if a query reaches back further; shown only next to the affected totals
 
 	console  *Console
 	deadline time.Time
@@ -64,7 +64,7 @@ type Sum struct {
 	Note    string // caveat shown if counting began after the period started
 }
 
-// shownSum is like sumOf but also sets Note for display.
+// shownSum is like sumOf but also sets the Note field if counting began after the period started.
 func (u *Usage) shownSum(rows []usage.Row, p Period) Sum {
 	sum := sumOf(rows, p)
 	switch {

@@ -26,7 +26,7 @@ func requesterOf(e *audit.Entry) requester {
 // waitingClient is a client in a lock's queue.
 type waitingClient struct {
 	store.Waiter
-	requester // zero if the history has none of its requests
+	requester // zero if the audit history has no request from this client
 	Position  int
 }
 
@@ -58,7 +58,7 @@ func (c *Console) readLine(ctx context.Context, data *lockData) {
 
 // nameWaiters identifies the waiting clients from the audit history, since the queue stores only their fingerprints.
 func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
-	if base, slot := slots.Split(data.Key); slot > 0 && len(data.Line) > 0 { // a request that got no slot is recorded under the base name
+	if base, slot := slots.Split(data.Key); slot > 0 && len(data.Line) > 0 { // requests that got no slot are recorded without a slot number
 		query := audit.Query{ProjectID: data.Project.ID.String(), LockKey: base, Classes: []audit.Class{audit.Unchanged}, Limit: maxLockEvents}
 		events = slices.Concat(events, data.History.find(ctx, query).Entries)
 	}
@@ -74,8 +74,8 @@ func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
 	}
 }
 
-// refusedClients returns the most frequently refused clients. Waiting is also recorded as a refusal, so clients that
-// are queued or that acquired the lock are excluded.
+// refusedClients returns the most frequently refused clients. It excludes clients that are queued or that acquired the
+// lock. They may only have been waiting, which the audit history also records as a refusal.
 func refusedClients(events []*audit.Entry, line []waitingClient) []refusedClient {
 	waited := map[string]bool{}
 	for _, waiter := range line {

@@ -6,7 +6,8 @@ const stale = document.getElementById('stale')
 let paused = false
 let refreshedAt = performance.now()
 
-// The overview's title shows critical notices, so it keeps refreshing in a background tab, though less often.
+// The overview shows critical notices in the browser tab's title. To keep that title current, the page refreshes even
+// in a background tab, though less often.
 const isOverview = document.getElementById('live-overview') !== null
 const hiddenIntervalMs = 30_000
 const isDue = () => !document.hidden || (isOverview && performance.now() - refreshedAt >= hiddenIntervalMs)
@@ -17,7 +18,7 @@ const isBusy = () => paused || document.querySelector(':popover-open') || isText
 const isTextSelected = selection => !selection.isCollapsed && selection.anchorNode.parentElement?.closest('[data-live]')
 
 /**
- * Replaces the children of part with those of fresh, and restores focus to the equivalent link or button.
+ * Replaces the contents of `part` with those of `fresh`, then restores focus to the equivalent link or button.
  * @param {Element} part
  * @param {Element} fresh
  */
@@ -32,7 +33,7 @@ function replace(part, fresh) {
 }
 
 /**
- * Returns the elements within part that have the same tag name and href as element.
+ * Returns the elements within `part` that have the same tag name and href as `element`.
  * @param {Element} part
  * @param {Element} element
  * @returns {Element[]}
