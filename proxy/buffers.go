@@ -20,10 +20,10 @@ const (
 	bulkIdleTimeout = time.Second
 )
 
-// buffers holds the memory for reading a response. Most exchanges acquire it only when the response arrives, so few are
-// in use at a time and they stay in the CPU cache.
+// buffers holds the memory for reading a response. Most exchanges don't take one from the pool until the response
+// arrives. As a result, only a few are in use at a time, and those stay in the CPU cache.
 type buffers struct {
-	reader  *bufio.Reader // owns the read buffer; the exchange reads through a copy of this struct
+	reader  *bufio.Reader // owns the read buffer; exchange.reader is a copy of this bufio.Reader
 	headers [12]header    // initial space for the parsed headers, which point into the reader's buffer
 }
 
@@ -42,7 +42,7 @@ func (x *exchange) readFrom(source io.Reader) {
 // releaseBuffers releases the read buffer, discarding any unread data. It also clears the response fields that point
 // into the buffer, which will be reused for another client's response.
 func (x *exchange) releaseBuffers() {
-	if x.buffers != nil && x.reader.Size() == readerSize { // if the reader grew, pooled headers would pin its larger buffer
+	if x.buffers != nil && x.reader.Size() == readerSize { // skip if the reader grew: the headers would keep its larger buffer alive
 		buffersPool.Put(x.buffers)
 	}
 	x.buffers = nil

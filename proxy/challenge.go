@@ -13,8 +13,10 @@ import (
 )
 
 // challenge adds a WWW-Authenticate header with the route's key_scheme when the gateway responds with 401. Some clients
-// send their key only after such a challenge. It goes on its own header line, ahead of the Bearer challenge, because
-// many clients read only the first line or only one scheme per line.
+// send their API key only after such a challenge.
+//
+// The challenge gets its own header line, ahead of the Bearer challenge. Many clients read only the first line, or only
+// one scheme per line.
 func (r *route) challenge(c *fasthttp.RequestCtx, err error) {
 	if r.KeyScheme == "" || r.KeyScheme == policy.KeySchemeNone || r.Auth == configs.ProxyAuthOff {
 		return

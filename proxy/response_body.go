@@ -41,8 +41,8 @@ func (x *exchange) openBody() {
 	}
 }
 
-// Read reads the next part of the body. It calls settle before returning the last part, so the permit is released and
-// the credits are charged before the client can send its next request.
+// Read reads the next part of the body. Before returning the last part, it calls settle to release the concurrency
+// permits and charge the credits. This way, both are done before the client can send its next request.
 func (b *responseBody) Read(part []byte) (int, error) {
 	n, err := b.from.Read(part)
 	b.x.searchCost(part[:n])
@@ -55,7 +55,7 @@ func (b *responseBody) Read(part []byte) (int, error) {
 		return n, err
 	}
 
-	if n == 0 { // the client already has the whole body and may disconnect while settle waits for the store
+	if n == 0 { // the client has the whole body, so a disconnect during settle must not count as the client ending it
 		b.x.lifetime.SetEndedBy(eventcode.ByAPI, "")
 	}
 	b.x.settle()

@@ -30,7 +30,7 @@ func addVary(to *fasthttp.ResponseHeader, name string) {
 
 	vary := bytes.Join(append(names, []byte(name)), []byte(", "))
 	if slices.ContainsFunc(names, func(other []byte) bool { return string(other) == "*" }) {
-		vary = []byte("*") // "*" forbids all reuse, but nginx recognizes it only on its own
+		vary = []byte("*") // "*" already covers every header, and nginx recognizes it only as the sole value
 	}
 
 	if len(lists) > 1 { // Del reorders the other headers, so call it only when needed

@@ -10,13 +10,12 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// longWait is the request age after which a newly closed connection is treated as a disconnect rather than a
-// half-close. Clients that half-close do so right after sending the request, so the supervisor would have noticed by
-// then.
+// longWait helps tell a disconnect from a half-close. A client that half-closes does so right after sending its
+// request, and the supervisor notices within longWait. A close that first shows up later is treated as a disconnect.
 const longWait = 2 * minPoll
 
-// lateCORSError ends a preflight's exchange when a reload enables cors on its route while it is waiting. The client
-// never sees this error.
+// lateCORSError signals that the gateway must now answer a preflight itself: a policy reload enabled cors on the route
+// while the preflight was waiting. The client never sees this error.
 type lateCORSError struct{ route *route }
 
 func (*lateCORSError) Error() string { return "the gateway now answers this preflight itself" }
