@@ -2,7 +2,7 @@ package endpoint
 
 // Step 3 (see the package comment) also merges a small set of names if similar subpaths follow them.
 const (
-	alikeNames  = 3 // minimum number of similar names, and of names that a shared word must follow
+	alikeNames  = 3 // minimum number of similar names; also, a word is shared if it follows this many names
 	sharedWords = 2 // minimum number of shared words after each similar name
 )
 

@@ -13,10 +13,12 @@
 // Only the first 12 segments are used. A segment looks like an ID if it contains no letters, at least three digits,
 // both a digit and a capital letter, or an @ or %. Suffixes like .json and :cancel are kept.
 //
-// Step 3 requires more than 20 distinct names after a word that ends in "s", or more than 200 elsewhere. After such a
-// word or a {name}, it also merges names with similar subpaths. A word is shared if it follows three or more of the
-// names. The names are merged if at least three of them, and at least half, are each followed by two shared words. The
+// Step 3 requires more than 20 distinct names after a plural (a word that ends in "s"), or more than 200 elsewhere. The
 // first segment, "me" and "search" are never merged.
+//
+// After a plural or a {name}, fewer names are enough if their subpaths are alike. A word is shared if it follows three
+// or more of the names, as "issues" might in /orgs/acme/issues. A name is alike if two shared words follow it. The
+// names are merged if at least three are alike and those make up at least half of the total.
 //
 // The result doesn't depend on the order of the requests unless a [Finder] reaches one of its limits.
 package endpoint

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// ParseName validates an endpoint name and returns it in the form that a [Finder] uses. The error is worded to follow "must be".
+// ParseName validates an endpoint name and returns it in the form that a [Finder] uses. Its error completes the
+// sentence "NAME must be ...".
 func ParseName(text string) (string, error) {
 	method, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
 	rest = strings.TrimSpace(rest)

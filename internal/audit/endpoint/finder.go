@@ -5,10 +5,11 @@ import "strings"
 // Step 3 (see the package comment) merges the names at a path position if there are more than this many.
 const (
 	namesAnywhere    = 200 // applied as requests are added, to bound memory use
-	namesAfterPlural = 20  // after a word ending in "s"; applied in Finish, once that word is final
+	namesAfterPlural = 20  // after a word ending in "s"; applied in Finish, when that word can no longer be merged
 )
 
-// maxSuspect is the maximum number of distinct suspect requests to keep in case their endpoint appears later.
+// maxSuspect is the maximum number of distinct suspect requests (possibly from scanners) to remember. They're kept
+// because a later request may show that their endpoint exists.
 const maxSuspect = 10_000
 
 // Finder groups requests by endpoint. It keeps one row of type R per endpoint, in which the caller accumulates totals.
@@ -202,8 +203,8 @@ func (f *Finder[R]) Finish() Found[R] {
 	return found
 }
 
-// mergeAfterPlurals merges the names that follow a plural or a {name}. It works top-down, because merging one level
-// pools the names on the level below.
+// mergeAfterPlurals merges the names that follow a plural or a {name}. It works top-down, because merging nodes also
+// combines their children, which may then be numerous enough to merge too.
 func (f *Finder[R]) mergeAfterPlurals(n *node[R]) {
 	for s, child := range n.children {
 		isPlural := strings.HasSuffix(s.stem, "s")
@@ -217,8 +218,8 @@ func (f *Finder[R]) mergeAfterPlurals(n *node[R]) {
 	}
 }
 
-// collect adds the rows in n's subtree to all. Two nodes can have the same path if a segment is a route literal in only
-// one of them, in which case their rows are merged.
+// collect adds the rows in n's subtree to the all map, merging rows that have the same name. Two nodes produce the same
+// name if a segment matched a route literal in one of them but not in the other.
 func (f *Finder[R]) collect(n *node[R], path string, all map[string]*R) {
 	for _, m := range n.rows {
 		name := m.method + " /" + strings.TrimPrefix(path, "/")

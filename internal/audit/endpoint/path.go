@@ -63,7 +63,7 @@ func (p *path) read(r Request) {
 		inRoute, route = nextSegment(route)
 
 		s := readSegment(text, inRoute)
-		s.isFixed = s.isFixed || p.length == 0 // an API has many top-level names, each with its own meaning
+		s.isFixed = s.isFixed || p.length == 0 // never merge top-level names, since each is a different resource
 		p.isLiteral = p.isLiteral && s.stem == inRoute && !isWildcard(inRoute)
 
 		p.all[p.length] = s
@@ -89,7 +89,7 @@ func readSegment(text, inRoute string) segment {
 	switch {
 	case isWildcard(inRoute):
 		return segment{anyID, ending, true}
-	case stem == "me" || stem == "search": // these often appear alongside usernames
+	case stem == "me" || stem == "search": // keep /users/me and /users/search out of /users/{name}
 		return segment{stem, ending, true}
 	case isID(stem):
 		return segment{anyID, ending, false}

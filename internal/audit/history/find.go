@@ -17,9 +17,11 @@ import (
 // maxReads is the maximum number of addresses in one call to the storage.
 const maxReads = 256
 
-// search holds the state of one Find call. Segments and chunks overlap in time, so it reads them newest first, by their
-// last event, until the rest are too old for the page. Each step reads more than the previous one, because a busy lock
-// fills a page from one segment while a quiet lock needs them all.
+// search holds the state of one Find call. Segments and chunks overlap in time, so the search orders them by their last
+// event and reads the newest first. It stops when the rest are too old for the page.
+//
+// The first step reads little, because one segment can fill the page for a busy lock. Each later step reads more,
+// because a rarely used lock requires reading every segment.
 type search struct {
 	storage Storage
 	query   audit.Query // the query with its limit raised by one, to detect whether there's another page
@@ -202,7 +204,7 @@ func (s *search) readChunks(ctx context.Context) error {
 		}
 	}
 
-	// Sorting is only worthwhile once the page is full, when it gives prune a cutoff.
+	// Sort only once the page is full. From then on, prune uses the oldest match to skip older chunks.
 	if s.query.Limit > 0 && len(s.found) >= s.query.Limit {
 		s.found = s.query.Select(s.found).Entries
 	}

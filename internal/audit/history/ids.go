@@ -13,9 +13,11 @@ import (
 )
 
 // Gateways up to 0.11.0 record the load balancer's request ID but don't index it, so finding it takes a scan. Their
-// events share segments with ours. A note records when such a gateway last wrote, so that scanning can stop once those
-// events are removed. The note can miss an old gateway that ran while no newer one was writing, so the latest events
-// are also scanned whenever the index finds nothing.
+// events share segments with those of newer gateways.
+//
+// Newer gateways record in the "unindexed" note when an old gateway last wrote. Normally, only segments that began by
+// then are scanned. However, the note misses an old gateway that ran while no newer one was writing. To cover that
+// case, a search also scans the latest events whenever the index finds nothing.
 const (
 	unindexedNote = "unindexed"
 	indexesIDs    = ":ids" // heartbeat name suffix of gateways that index all IDs
@@ -85,7 +87,8 @@ func unindexedUntil(notes map[string]string) int64 {
 	return until
 }
 
-// noteUnindexed persists the result of unindexedUntil, which depends on heartbeats that disappear when gateways stop.
+// noteUnindexed saves the result of unindexedUntil in a note. The result can't be recomputed later, because it comes
+// from old gateways' heartbeats, which are removed when those gateways stop.
 func (h *History) noteUnindexed(ctx context.Context, notes map[string]string) {
 	if until := strconv.FormatInt(unindexedUntil(notes), 10); until != notes[unindexedNote] {
 		_ = h.storage.SetNote(ctx, unindexedNote, until) // best effort; the next write tries again

@@ -22,8 +22,8 @@ func lockKeys(q audit.Query) []int64 {
 	return []int64{termKey(q.ProjectID, q.LockKey)}
 }
 
-// maskedLock lets a search skip the events of other masked locks with the same prefix without parsing them. The zero
-// value skips nothing.
+// maskedLock speeds up a search for a lock whose name contains a masked credential. It recognizes the lines of other
+// masked locks with the same prefix, so the search can skip them without parsing. The zero value skips nothing.
 type maskedLock struct {
 	anyID []byte // the lock_key field up to the first masked credential
 	ownID []byte // the lock_key field up to the end of the queried name or prefix

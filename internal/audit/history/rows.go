@@ -40,11 +40,11 @@ type Rows struct {
 	Shared     bool // false if the rows are only in this gateway's memory
 }
 
-// UsageLocation returns the two storages that package usage needs.
+// UsageLocation returns the two storages that the usage package needs.
 func (r Rows) UsageLocation() usage.Location { return usage.Location{Usage: r.Usage, Lists: r.Lists} }
 
-// Space for usage data, in bytes: the minimum for hourly totals on a server, and the limits for hourly and daily totals
-// in memory.
+// Space for usage data, in bytes. In a database, hourly totals get at least minHourBytes. The other two constants limit
+// hourly and daily totals when they're kept in the gateway's memory.
 const (
 	minHourBytes    = 2 << 20
 	memoryHourBytes = 16 << 20
@@ -63,8 +63,8 @@ func RowsBeside(of audit.History) Rows {
 	return Rows{Usage: usage.InMemory(), UsageSpace: func() usage.SpaceLimits { return space }, Lists: lists.InMemory()}
 }
 
-// usageSpace relays the server's free space from the history to package usage. That package can't query the Storage
-// directly, because the Storage reports each sign of a shortage only once.
+// usageSpace passes the database's free space from the history to the usage package. The Storage reports each sign of a
+// shortage only once. If both queried it directly, each would miss the signs that the other received.
 type usageSpace struct {
 	mu        sync.Mutex
 	space     usage.SpaceLimits
@@ -83,7 +83,8 @@ func (u *usageSpace) get() usage.SpaceLimits {
 // set computes the space for usage data from the history's allowed and current sizes. Hourly totals get half as much
 // space as the history.
 func (u *usageSpace) set(server FreeSpace, size, used int64) {
-	// Usage is short of space only if even an empty history would leave less than smallestSize.
+	// The history gives up its space first. Usage data is therefore short of space only if deleting the whole history
+	// would still leave less than smallestSize free.
 	space := usage.SpaceLimits{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, minHourBytes)}
 
 	u.mu.Lock()

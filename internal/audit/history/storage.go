@@ -13,7 +13,7 @@ type Storage interface {
 	Segments(ctx context.Context) ([]Segment, error)
 
 	// Add adds records to segment s.Name, creating it if necessary. It extends the segment's time range to cover s and
-	// increases its size by the space that the records take. On error, a prefix of records may have been added.
+	// increases its size by the space that the records take. On error, the first few records may have been added.
 	Add(ctx context.Context, s Segment, records []Record) error
 
 	// Read returns the record values at each address, concatenated in any order. A missing segment yields no values.

@@ -20,11 +20,11 @@ type Question struct {
 	MaxRows  int  // rows beyond this limit are combined into one; 0 means DefaultMaxRows
 	HasChart bool // true if [Report.Minutes] is needed regardless of By
 
-	HasProject bool // true if the source already filtered by project, in which case Filter doesn't
+	HasProject bool // true if the events are already limited to one project, which Filter then omits
 }
 
-// hidesUnknownPaths reports whether paths that might not exist are collapsed into one row. They stay separate when
-// filtering by status or sender, because those errors are then what the user is looking for.
+// hidesUnknownPaths reports whether requests for paths that might not exist, such as 404s, are collapsed into one row.
+// They stay separate if the user filters by status or sender, since that user is probably looking for such errors.
 func (q *Question) hidesUnknownPaths() bool {
 	f := &q.Filter
 	hasSenderFilter := q.HasProject || cmp.Or(f.ProjectID, f.KeyID, f.UserID, f.Client) != ""
@@ -116,7 +116,7 @@ func (b *Builder) rowOf(e *audit.Event) *tally {
 		row = b.minuteOf(e)
 	case q.By != ByEndpoint:
 		row = b.row(q.By.label(e))
-	case q.Filter.Endpoint != "": // the filtered events may have too few distinct names to be merged into {name}
+	case q.Filter.Endpoint != "": // use the filter's name, since the matches may be too few to infer {name} from
 		row = b.row(Label{Name: q.Filter.Endpoint})
 	default:
 		request := endpoint.Request{Method: e.Method, Path: e.Path, Route: e.Route}
@@ -129,7 +129,7 @@ func (b *Builder) rowOf(e *audit.Event) *tally {
 	return row
 }
 
-// row returns the row for l, or nil if creating it would exceed MaxRows. The few remark rows are exempt from the limit.
+// row returns the row for l, or nil if creating it would exceed MaxRows. Special rows like "(none)" are exempt from the limit.
 func (b *Builder) row(l Label) *tally {
 	row := b.rows[l]
 	if row == nil && (len(b.rows) < b.question.MaxRows || l.IsRemark) {

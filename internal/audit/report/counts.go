@@ -57,7 +57,8 @@ func (h *histogram) observe(ms MS) {
 	h.add(int32(math.Floor(math.Log(max(float64(ms), shortest))*bucketsPerE)), 1)
 }
 
-// percentile returns the nearest-rank percentile of n durations. If the histogram holds fewer, the rest count as 0.
+// percentile returns the nearest-rank percentile of n durations. If the histogram holds fewer than n, the missing
+// durations count as 0.
 func (h *histogram) percentile(percent, n int64) MS {
 	if n == 0 {
 		return Unknown

@@ -49,8 +49,8 @@ func (f *Failures) Add(entry *audit.Entry) {
 	}
 }
 
-// addSummary counts a flood summary only if all of its requests are certain to qualify, since it records neither
-// durations nor routes.
+// addSummary counts a flood summary's requests only if they all definitely count as failures. A summary has no routes
+// or durations, so it can't show whether a route is ignored or how long a client waited before disconnecting.
 func (f *Failures) addSummary(e *audit.Event) {
 	switch {
 	case hasFailed(e) && len(f.ignoredRoutes) == 0:

@@ -32,15 +32,15 @@ var LimitFields = []string{
 const LimitChoices = "requests_per_minute, caller_requests_per_minute and ip_requests_per_minute, " +
 	"or the first two with another period, like requests_per_hour or caller_requests_per_10s"
 
-// CanTry reports whether a Trial supports field. Daily limits are supported only on a route. Elsewhere they count only
-// billable requests, which events don't identify.
+// CanTry reports whether a Trial supports field. A daily limit is supported only if it's on a route. Other daily limits
+// count only billable requests, and events don't say whether a request was billable.
 func CanTry(field string, onRoute bool) bool {
 	window := limitdef.OnRoute(field)
 	return field == limitdef.IPPerMinute || (window.Unit == limitdef.Requests && (onRoute || window.Period < limitdef.Day))
 }
 
 // ParseLimit parses text like requests_per_minute=300. onRoute is true if the limit applies to a single route. The
-// error is worded to follow "must be".
+// error completes the sentence "NAME must be ...".
 func ParseLimit(text string, onRoute bool) (Limit, error) {
 	field, number, _ := strings.Cut(text, "=")
 	field = strings.TrimSpace(field)
@@ -90,8 +90,8 @@ func (l Limit) Sender() string { return senders[limitdef.Of(l.Field).Owner] }
 // counter identifies one of a limit's counters.
 type counter struct {
 	Label
-	scope string // a visitor's gateway; distinguishes counters within a row
-	realm string // a user's issuer; distinguishes rows with the same label
+	scope string // gateway name, for per-IP limits, which each gateway counts separately
+	realm string // token issuer, to tell apart users with the same id
 	part  int64  // time partition for periods under a minute; see windowOf
 }
 
@@ -115,7 +115,8 @@ func (l Limit) counterOf(e *audit.Event) (c counter, applies bool) {
 }
 
 // windowOf returns the index of the window in which a request arrived. Periods under a minute produce too many windows
-// for one sorted list, so they're split into parts with one counter each.
+// for one sorted list. Their windows are therefore partitioned across several counters, and part identifies the
+// partition.
 func (l Limit) windowOf(e *audit.Event) (window int32, part int64) {
 	const windowsPerPart = 1 << 14
 

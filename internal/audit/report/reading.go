@@ -11,16 +11,16 @@ import (
 
 // Source describes where the events came from and what may be missing.
 type Source struct {
-	IsFiles bool      // true for log files, where only the events reveal whether successes were recorded
+	IsFiles bool      // true for log files, whose GATEWAY_AUDIT_FORWARDED setting must be inferred
 	End     time.Time // end of the searched time range; zero for files
 	Covered Period    // times of the first and last events in the files; zero for a history
 
-	// MissesSpan is true if the files lie entirely outside the filter's time range, so that missing events can't be
-	// blamed on a setting.
+	// MissesSpan is true if the files lie entirely outside the filter's time range. A lack of successful requests then
+	// says nothing about GATEWAY_AUDIT_FORWARDED.
 	MissesSpan bool
 
-	// ReadBackTo is zero unless the reader timed out. In that case, events before this time are missing, and the reader
-	// must tell the user.
+	// ReadBackTo is how far back the search got before it timed out, or zero if it finished. Earlier events are
+	// missing, and it's up to the caller to tell the user.
 	ReadBackTo time.Time
 
 	// Omits is the gateway's description of which forwarded requests it doesn't record, or "" if it records them all.
@@ -38,8 +38,8 @@ func NeedsDetails(q audit.Query) bool {
 	return cmp.Or(q.UserID, q.KeyID, q.Plan, q.Client, q.PathPrefix, q.Route, q.Endpoint, q.Upstream) != "" || max(q.SlowerThan, q.LongerThan) > 0
 }
 
-// WithoutDetails returns q with only the filters that apply to summaries. Use it when querying a history, which would
-// otherwise omit the summaries.
+// WithoutDetails returns q with only the filters that a flood summary can match. Use it when querying a history,
+// because any other filter would exclude all summaries from the results.
 func WithoutDetails(q audit.Query) audit.Query {
 	return audit.Query{Classes: []audit.Class{audit.Forwarded}, ProjectID: q.ProjectID, Status: q.Status, Since: q.Since, Until: q.Until}
 }
@@ -66,7 +66,7 @@ type verdict int
 const (
 	excluded verdict = iota
 	selected
-	undecided // a summary that lacks a filtered field
+	undecided // a summary that doesn't have the field that a filter tests
 )
 
 func (r *reading) check(e *audit.Entry) verdict {
@@ -82,7 +82,7 @@ func (r *reading) check(e *audit.Entry) verdict {
 		return r.checkSummary(e)
 	}
 
-	if isRequest { // skip streams: those that the gateway ends are recorded even with the "errors" setting
+	if isRequest { // a stream doesn't prove that successes are recorded: the "errors" setting records some too
 		r.successes.note(e)
 	}
 	if r.needsPlan && predatesPlans(&e.Event) && e.ProjectID != "" {

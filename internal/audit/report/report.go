@@ -267,8 +267,8 @@ func (r *Report) Heading(now time.Time) string {
 		r.silenceText(now) + ". Latency is measured up to the response headers."
 }
 
-// silenceText returns text like ", but none since 03:25" if the search runs up to the present and its last minute had
-// no requests. Without it, the heading's rate could be mistaken for the current rate.
+// silenceText returns text like ", but none since 03:25" if the search runs up to the present and found no requests in
+// the last minute. Without this text, readers could mistake the heading's average rate for the current rate.
 func (r *Report) silenceText(now time.Time) string {
 	last := r.total.last
 	endsNow := now.Sub(r.end) < time.Minute

@@ -18,8 +18,8 @@ var stepMinutes = []int32{1, 2, 5, 10, 15, 30, 60, 120, 360, 720, 1440}
 
 // Steps is like Minutes, but for charts: it combines minutes into at most limit steps, with no gaps. limit must be at least 2.
 //
-// Minutes before the start of the search are dropped. A search selects requests by when they got a response, so it
-// finds a few that arrived earlier, and their minute would look like a dip in traffic.
+// Minutes before the start of the search are dropped. A search selects requests by when they got a response, so it also
+// finds a few that arrived before the start. A minute with only those few would look like a dip in traffic.
 func (r *Report) Steps(limit int32) (steps []Step) {
 	searchedFrom := int32(r.start.Unix() / 60) //nolint:gosec // see minuteOf
 	minutes := slices.DeleteFunc(slices.Sorted(maps.Keys(r.minutes)), func(minute int32) bool { return minute < searchedFrom })
@@ -28,7 +28,7 @@ func (r *Report) Steps(limit int32) (steps []Step) {
 	}
 
 	first := minutes[0]
-	if r.isTruncated { // the chart must distinguish empty minutes from unread ones
+	if r.isTruncated { // include leading minutes that were read but empty, so they don't look unread
 		first = searchedFrom
 	}
 	last := r.lastMinute(first, minutes[len(minutes)-1])

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// onlyErrorsFor is the shortest errors-only stretch at either end of the time range that triggers a warning.
+// A report warns if its time range begins or ends with nothing but errors for at least onlyErrorsFor.
 const onlyErrorsFor = 10 * time.Minute
 
 // successes tracks when forwarded requests succeeded. In log files, this is the only clue to the gateways' audit setting.
@@ -19,8 +19,8 @@ type successes struct {
 	hasAny         bool   // true if any request succeeded, even outside the span
 	all, succeeded Period // times of the responses within the span
 
-	// GATEWAY_AUDIT_STRICT logs customers' successes even with GATEWAY_AUDIT_FORWARDED=errors, so only an anonymous
-	// success proves that the setting was "all".
+	// GATEWAY_AUDIT_STRICT logs customers' successful requests even with GATEWAY_AUDIT_FORWARDED=errors. In strict
+	// mode, therefore, only a successful anonymous request proves that GATEWAY_AUDIT_FORWARDED was "all".
 	isStrict, hasAnonymous bool
 }
 
@@ -40,7 +40,7 @@ func (p *Period) Add(at time.Time) {
 }
 
 func (s *successes) note(e *audit.Entry) {
-	isFenced := e.LockKey != "" // fenced requests are recorded even with the "errors" setting
+	isFenced := e.LockKey != "" // requests with a fencing token are recorded even with the "errors" setting
 	isSuccess := e.OK() && !isFenced
 	s.hasAny = s.hasAny || isSuccess
 	if !s.span.Matches(e) {
@@ -60,7 +60,8 @@ func (s *successes) noteFirstLine(e *audit.Entry) { s.isStrict = s.isStrict || s
 const onlyCustomers = "The files contain only customers' successful requests, as GATEWAY_AUDIT_STRICT writes them. Unless GATEWAY_AUDIT_FORWARDED " +
 	"was all, the figures exclude those without a credential or with an anon key."
 
-// caveats returns a warning for each part of the time range in which either every request failed or successes weren't recorded.
+// caveats warns about parts of the time range that have no successful requests. Either every request failed then, or
+// successes weren't being recorded.
 func (s *successes) caveats(source Source) (all []string) {
 	switch {
 	case !source.IsFiles, !s.hasAny, s.all.isEmpty():
