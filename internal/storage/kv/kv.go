@@ -17,7 +17,7 @@ type Tx interface {
 	Get(bucket, key string) string
 	// Put creates the bucket if necessary. An empty value removes the key.
 	Put(bucket, key, value string)
-	// Each visits the keys of a bucket in any order. visit must not change that bucket.
+	// Each calls visit for every key in a bucket, in no particular order. The callback must not change that bucket.
 	Each(bucket string, visit func(key, value string))
 	// Drop removes a bucket, if it exists.
 	Drop(bucket string)

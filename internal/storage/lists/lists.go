@@ -34,8 +34,8 @@ type Storage interface {
 // Receipts is the list in which gateways record confirmed registry changes.
 const Receipts = "registry_receipts"
 
-// IsEssential reports whether Swap should write to this list even when the server is full. These lists are small and
-// are needed to detect lost registry changes and lost usage, which a full server can itself cause.
+// IsEssential reports whether Swap should write to this list even when the store is full. A full store can lose
+// registry changes and usage, and these lists are what detects such losses. They take up little space.
 func IsEssential(list string) bool { return strings.HasPrefix(list, "usage_") || list == Receipts }
 
 // Key identifies a row. Both fields must be valid UTF-8 without NUL bytes. Group must be non-empty and contain no slash.
@@ -79,11 +79,11 @@ const (
 
 var errContended = errors.New("other gateways keep changing the same rows")
 
-// Merge replaces each row's value with the result of calling merge on it. A nil argument or result means that there is
-// no row. If another gateway changes the row concurrently, merge is called again. Merge returns the keys of new rows
-// that were refused because their group or the list is full.
+// Merge replaces each row's value with the result of the merge callback. The callback receives nil if the row doesn't
+// exist, and can return nil to delete it. If another gateway changes the row concurrently, the callback runs again.
+// Merge returns the keys of any new rows that didn't fit because their group or the list is full.
 //
-// On error, some rows may already have changed, so merge should be idempotent.
+// On error, some rows may already have changed. The callback should be idempotent so that the caller can retry.
 func Merge(ctx context.Context, s Storage, list string, perGroup int, keys []Key, merge func(Key, []byte) []byte) (refused []Key, err error) {
 	for pending := range slices.Chunk(keys, keysPerCall) {
 		for attempt := 0; len(pending) > 0; attempt++ {

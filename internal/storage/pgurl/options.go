@@ -58,8 +58,9 @@ var (
 	plainName   = regexp.MustCompile(`^[A-Za-z][\w-]{0,39}$`)
 )
 
-// optionMistake describes the first option that isn't a valid NAME=VALUE pair. Anything after a password option may be
-// part of the password, so from there on it mentions only known option names.
+// optionMistake describes the first option that isn't a valid NAME=VALUE pair. If that option follows a password
+// option, it may really be part of the password. In that case, the message includes its name only if it's a known
+// option.
 func optionMistake(query string) string {
 	afterPassword := false
 	for pair := range strings.SplitSeq(query, "&") {

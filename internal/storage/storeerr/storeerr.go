@@ -17,7 +17,7 @@ type lastingError struct{ error }
 
 func (e lastingError) Unwrap() error { return e.error }
 
-// Lasting marks an error that will persist until an operator changes a setting, so retrying right away is pointless.
+// Lasting marks err as one that will persist until an operator changes a setting. This tells callers not to retry right away.
 func Lasting(err error) error { return lastingError{err} }
 
 // IsLasting reports whether an error was marked by Lasting.
@@ -33,8 +33,8 @@ type diagnosableError struct {
 
 func (e diagnosableError) Unwrap() error { return e.error }
 
-// WithDiagnosis attaches a function that investigates the cause of err, for checks too slow to run within the failed
-// call. diagnose returns advice, or "" if it has none.
+// WithDiagnosis attaches a function to err that can investigate its cause later. Use it for checks that are too slow to
+// run during the failed call. The function returns advice, or "" if it has none.
 func WithDiagnosis(err error, diagnose func(context.Context) string) error {
 	return diagnosableError{err, diagnose}
 }

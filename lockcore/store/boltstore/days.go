@@ -28,7 +28,7 @@ func (d *days) get(charge ratelimit.Charge, now time.Time) ratelimit.Day {
 	return ratelimit.Day{Start: d.start, Count: counts[charge.Caller], Callers: int64(len(counts)), Full: d.callers >= maxDayCallers}
 }
 
-// set stores a caller's daily count after a request is admitted. get must be called first.
+// set stores a caller's daily count after a request is admitted. Call get first.
 func (d *days) set(charge ratelimit.Charge, day ratelimit.Day) {
 	if day.Count == 0 {
 		return

@@ -24,9 +24,9 @@ const (
 	diskReserve    = 64 << 20 // bytes that the history leaves free for the store file
 )
 
-// The history file has one bucket per segment. Within a bucket, segmentKey stores the segment's first and last
-// timestamps and its size. Every other key consists of a record's key followed by the segment's running size, which
-// makes it unique. All numbers are 8 bytes long.
+// The history file has one bucket per segment. Within a bucket, the entry at segmentKey holds the segment's first and
+// last timestamps and its size. All other entries are records. Several records can have the same key, so the segment's
+// size at the time of writing is appended to make the bbolt key unique. All numbers are 8 bytes long.
 var segmentKey = []byte("segment")
 
 // notesBucket stores the notes under keys that start with notePrefix. Older gateways see it as an empty, expired segment.
@@ -45,7 +45,7 @@ func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
 // historyFile implements history.Storage.
 type historyFile struct {
 	path string
-	rows *historyFile // the file for usage and lists (see rowsFile); nil in that file's own historyFile
+	rows *historyFile // the separate file for usage and lists (see rowsFile); nil if this is that file
 
 	mu  sync.Mutex
 	db  *bbolt.DB // nil until the file has been opened
@@ -232,7 +232,7 @@ func (f *historyFile) FreeSpace(context.Context) (history.FreeSpace, error) {
 	err := f.run((*bbolt.DB).View, func(tx *bbolt.Tx) error {
 		stats := tx.DB().Stats()
 
-		// The history can grow into the free disk space beyond diskReserve, and reuse the free pages of its file.
+		// The history can use all free disk space except diskReserve, plus the free pages in its own file.
 		space.Spare = max(0, freeDisk(f.path)-diskReserve) + int64(stats.FreePageN+stats.PendingPageN)*int64(os.Getpagesize())
 		return nil
 	})

@@ -12,7 +12,7 @@ import (
 // leaseCounts tracks the number of leases per project in memory. It is guarded by Store.writing.
 type leaseCounts map[uuid.UUID]*leases
 
-// leases holds one project's leases. queue is a min-heap ordered by freeAt.
+// leases holds one project's leases. The queue field is a min-heap ordered by freeAt.
 type leases struct {
 	byKey map[string]*entry
 	queue []*entry

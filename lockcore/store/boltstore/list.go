@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// list returns a page of the locks that a project holds. It reads at most one page of records, so its cost doesn't
-// depend on the number of expired leases. Corrupt records are skipped.
+// list returns a page of the locks that a project holds. It reads at most command.Limit records, counting expired ones,
+// so a backlog of expired leases can't slow it down. Corrupt records are skipped.
 func list(tx *bbolt.Tx, project uuid.UUID, command lockcore.Command, now time.Time) *store.Page {
 	page := &store.Page{}
 	prefix := leaseKey(project, command.Key)

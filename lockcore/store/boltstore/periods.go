@@ -40,8 +40,8 @@ func (p *periods) advance(now time.Time) {
 	}
 }
 
-// get returns a request's count for a limit and the number of per-caller counters that can still be added to its
-// window. Call advance first.
+// get returns the current value of the counter that a request uses for limit. It also returns how many more per-caller
+// counters fit in that limit's window. Call advance first.
 func (p *periods) get(charge *ratelimit.Charge, limit ratelimit.Limit, now time.Time) (count, space int64) {
 	if p.windows == nil {
 		p.windows = map[time.Duration]*window{}

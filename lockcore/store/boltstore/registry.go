@@ -73,8 +73,9 @@ func (f *registryFile) Read(ctx context.Context, q changes.Query, visit func(cha
 	return f.visitSelected(ctx, func(tx *bbolt.Tx) ([]changes.Change, error) { return selectChanges(tx, q) }, visit)
 }
 
-// visitSelected runs selection in a transaction and calls visit for each result after the transaction ends. Keeping the
-// transaction open would block any commit that grows the file, which in turn would block all other reads.
+// visitSelected runs the selection function in a transaction, and calls visit for each result only after the
+// transaction has ended. A slow visit inside the transaction would block any commit that grows the file. That commit
+// would in turn block all other reads.
 func (f *registryFile) visitSelected(ctx context.Context, selection func(*bbolt.Tx) ([]changes.Change, error), visit func(changes.Change) error) error {
 	var selected []changes.Change
 	err := guardRegistry(func() error {
@@ -106,7 +107,7 @@ func (f *registryFile) visitSelected(ctx context.Context, selection func(*bbolt.
 func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, err error) {
 	bucket := tx.Bucket(changesBucket)
 	if bucket == nil {
-		return nil, nil // opened read-only, and the file's creator exited before initializing it
+		return nil, nil // the file was never initialized, and opening it read-only doesn't create the buckets
 	}
 
 	if err := checkNeeded(bucket, q.Needs); err != nil {
@@ -135,7 +136,7 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 	return selected, nil
 }
 
-// checkNeeded returns changes.ErrMissingChange unless the bucket contains the given change. The zero Position always passes.
+// checkNeeded returns changes.ErrMissingChange unless the bucket contains the given change. It returns nil for the zero Position.
 func checkNeeded(bucket *bbolt.Bucket, needed changes.Position) error {
 	if needed.Number == 0 {
 		return nil

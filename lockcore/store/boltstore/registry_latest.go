@@ -33,7 +33,8 @@ type latestScan struct {
 	done   bool
 }
 
-// subject identifies a project or a key. It's a hash, which takes a quarter as much memory as the IDs.
+// subject identifies the project or API key that a change applies to. It's a hash, which takes a quarter as much memory
+// as the IDs.
 type subject [16]byte
 
 func subjectOf(c changes.Change) subject {

@@ -74,7 +74,8 @@ func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 		return next, 0, err
 	}
 
-	// Delete them. Even if there are none, commit if a lease has ended since the last saved timestamp.
+	// Delete the expired leases. Even if there are none, commit if a lease has ended since the last saved timestamp;
+	// mustSaveEnd explains why.
 	return next, len(expired), s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		leases := tx.Bucket(leasesBucket)
 		for _, k := range expired {

@@ -182,7 +182,7 @@ func (c *Cluster) BeginMove(t testing.TB, slot int, from, to *Server) *Move {
 	return m
 }
 
-// Some moves up to n keys and returns how many it moved.
+// Some migrates up to n of the slot's keys and returns the number migrated.
 func (m *Move) Some(t testing.TB, n int) int {
 	t.Helper()
 	ctx := context.Background()

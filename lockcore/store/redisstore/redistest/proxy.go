@@ -30,7 +30,7 @@ type Proxy struct {
 // fault is a one-time failure, triggered by the first read that contains word.
 type fault struct {
 	word  []byte
-	delay time.Duration // 0: drop the data and close the connection
+	delay time.Duration // how long to delay the data; if 0, drop it and close the connection
 }
 
 // StartProxy starts a proxy for the server at upstream, which may still be down.
@@ -64,7 +64,8 @@ func (p *Proxy) Stop() {
 func (p *Proxy) Resume(t testing.TB) {
 	t.Helper()
 
-	// Retry, because a process that another test is forking can briefly inherit the closed listener and hold its port.
+	// Retry while the port is in use. If another test is starting a child process, the child can inherit the old
+	// listener and briefly keep the port open.
 	var listener net.Listener
 	var err error
 	testkit.Await(false, func() bool {

@@ -7,7 +7,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// Version is a version of a lock's record: a lease, or the release of all leases up to a fencing token.
+// Version is one state of a lock's record. It's either a lease or a release. A release ends all leases with fencing
+// tokens up to and including Fence.
 type Version struct {
 	Owner             uuid.UUID // uuid.Nil for a release
 	Holder            string
@@ -40,7 +41,7 @@ func Release(lock store.LockID, ended *lockcore.Result) Change {
 type entry struct {
 	Version
 	earlier int64 // latest expiry of the lock's other versions, which another gateway may remember
-	epoch   int64 // last epoch in which the primary is known to have had this version, or the constant lost
+	epoch   int64 // last epoch in which the primary is known to have had this version; 0 (lost) if it may be gone
 	at      int64 // when the primary stored this version, in microseconds; 0 if before the epoch began
 	shared  bool  // another gateway appears to have granted or renewed a lease on this lock
 }
@@ -48,9 +49,11 @@ type entry struct {
 // lost is a sentinel epoch for versions that the primary may have lost. No real epoch has this ID.
 const lost = 0
 
-// follows reports whether e is newer than old, which matters because replies can arrive out of order. The higher
-// fencing token wins. For equal tokens, a release wins; otherwise e wins if it was written later or expires later.
-// Unlike merge.lua, this allows for a renewal that shortened the lease.
+// follows reports whether e is newer than old. The check is needed because replies can arrive out of order.
+//
+// The entry with the higher fencing token is newer. If the tokens are equal, a release is newer than a lease. If both
+// are leases, e is newer if it was written later or expires later. Unlike merge.lua, follows compares write times, so
+// it recognizes a renewal that shortened the lease.
 func (e *entry) follows(old *entry) bool {
 	switch {
 	case e.Fence > old.Fence:
@@ -61,8 +64,9 @@ func (e *entry) follows(old *entry) bool {
 	return e.IsRelease() || e.at >= old.at || e.Expires > old.Expires
 }
 
-// skipsVersions reports whether e's lease had an intermediate version between old and e, which must have come from
-// another gateway. It can't detect a remote renewal between two local ones.
+// skipsVersions reports whether this gateway missed a version of e's lease between old and e. If it did, another
+// gateway must have granted or renewed the lease. A renewal by another gateway goes undetected if it falls between two
+// renewals by this one.
 func (e *entry) skipsVersions(old *entry) bool {
 	if e.IsRelease() {
 		return e.Fence != old.Fence || e.Expires != old.Expires
@@ -74,7 +78,8 @@ func (e *entry) skipsVersions(old *entry) bool {
 // isLease reports whether e is a lease that still holds its lock. now is in microseconds.
 func (e *entry) isLease(now int64) bool { return !e.IsRelease() && !hasEnded(e.Expires, now) }
 
-// isOver reports whether every version would have ended by now, in which case no gateway can restore one.
+// isOver reports whether every known lease on this lock would have ended by now, even without a release. After that, no
+// gateway can restore any of them.
 func (e *entry) isOver(now int64) bool { return hasEnded(max(e.Expires, e.earlier), now) }
 
 // toRestore returns the version, if any, that must be sent to a primary that has entered a new epoch.
@@ -86,8 +91,9 @@ func (e *entry) toRestore(now int64) (v Version, needed bool) {
 		return e.Version, true
 	}
 
-	// This lease either survived or has expired. Restore only the release of earlier leases, which have definitely
-	// ended. Don't release this one, because another gateway may have renewed it.
+	// This lease doesn't need restoring, because it either survived or has expired. But another gateway might restore
+	// an earlier lease on the same lock, so send a release for all lower fencing tokens. The release must not cover
+	// this lease, because another gateway may have renewed it.
 	return Version{Fence: e.Fence - 1, Expires: e.earlier}, !hasEnded(e.earlier, now)
 }
 

@@ -18,7 +18,8 @@ const (
 	sweepInterval  = 10_000_000 // time between sweeps, in microseconds
 )
 
-// Ledger keeps the latest acknowledged version of each lock until its lease would have ended. It's safe for concurrent use.
+// Ledger records the latest acknowledged version of each lock. It keeps an entry until the lease is due to end, even if
+// the lease is released sooner. It's safe for concurrent use.
 type Ledger struct {
 	limit     int
 	primaryOf func(project uuid.UUID) string
@@ -36,8 +37,8 @@ type Ledger struct {
 	due     map[store.LockID]Generation // locks that may need restoring, and the review that flagged each
 }
 
-// New returns a ledger that tracks up to limit locks. primaryOf returns the primary that currently owns a project. It
-// is called with the ledger's mutex held.
+// New returns a ledger that tracks at most limit locks. The primaryOf function returns the primary that currently owns
+// a project, and is called with the ledger's mutex held.
 func New(limit int, primaryOf func(project uuid.UUID) string) *Ledger {
 	return &Ledger{
 		limit: limit, primaryOf: primaryOf, seed: maphash.MakeSeed(),
@@ -63,11 +64,11 @@ type Origin struct {
 	At         int64      // time in microseconds on the primary's clock
 }
 
-// Acknowledge records the changes made by one command. If the reply arrived too late for the review that should have
-// restored them, Acknowledge records nothing and returns false. In that case, the changes must not be reported to the
-// client.
+// Acknowledge records the changes made by one command. If [Ledger.Review] has already handled a data loss that followed
+// the command, the changes may be lost, and it's too late to restore them. Acknowledge then records nothing and returns
+// false, and the caller must not report the changes to the client.
 func (l *Ledger) Acknowledge(r Origin, changes ...Change) bool {
-	// Hold the mutex for both steps, so that a change is either refused as late, or seen by the next review.
+	// Hold the mutex while both checking and adding. Otherwise, a review could run in between and miss the changes.
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -83,8 +84,9 @@ func (l *Ledger) Acknowledge(r Origin, changes ...Change) bool {
 	return true
 }
 
-// NoteRemoteRelease records a release that another gateway acknowledged. It never evicts a lease to make room, because
-// these releases are broadcast to every gateway and their number is unbounded.
+// NoteRemoteRelease records a release that another gateway acknowledged. If the ledger is full, it drops the release
+// rather than evict a lease. Every gateway receives all of these releases, so there could be enough of them to push out
+// all its own leases.
 func (l *Ledger) NoteRemoteRelease(release Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -118,8 +120,9 @@ func (l *Ledger) add(lock store.LockID, e entry) {
 		return
 	}
 
-	// An out-of-order reply can win because it expires later. Keep the later write time in that case. Otherwise a
-	// shorter lease written between the two could replace this entry or be considered intact.
+	// If replies arrive out of order, e may have been written before old but still replace it because it expires later.
+	// Keep the later of the two write times. Otherwise, a shorter lease written between the two could replace this
+	// entry, or be assumed to have survived a data loss.
 	if e.Fence == old.Fence && e.epoch == old.epoch {
 		e.at = max(e.at, old.at)
 	}
@@ -130,8 +133,8 @@ func (l *Ledger) add(lock store.LockID, e entry) {
 	*old = e
 }
 
-// intern returns a copy of a holder name, usually the same copy for all of that holder's leases. Package unique would
-// guarantee sharing, but costs more than it saves when every lease has a different holder.
+// intern returns a copy of a holder name, usually the same copy for all of that holder's leases. The standard unique
+// package would guarantee sharing, but it costs more than it saves when every lease has a different holder.
 func (l *Ledger) intern(holder string) string {
 	recent := &l.holders[maphash.String(l.seed, holder)%uint64(len(l.holders))]
 	if *recent != holder {

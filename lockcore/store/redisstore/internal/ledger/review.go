@@ -29,8 +29,9 @@ func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) 
 			continue
 		}
 
-		// Mark every lock from an earlier epoch as due; toRestore decides later what to send. An entry written before
-		// the Intact cutoff carries over into the new epoch. Any other entry may have been lost.
+		// Mark every lock from an earlier epoch as due for restoring; toRestore decides later what to send. If the
+		// entry was written before the cutoff in epoch.Intact, the primary still has it, so move it to the new epoch.
+		// Otherwise, mark it as lost.
 		l.due[lock] = l.reviews
 		if e.at < epoch.Intact[e.epoch] {
 			e.epoch = epoch.ID
@@ -46,9 +47,12 @@ func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) 
 	return anyLease
 }
 
-// isLate reports whether the epoch in which a command ran has ended. A different epoch on the project's primary doesn't
-// prove this, because the project may have just moved to that primary. The primary's epoch must also descend from the
-// command's, or have been reviewed after the command was sent.
+// isLate reports whether the epoch in which a command ran has ended. It isn't enough that the project's primary is in a
+// different epoch, because each primary has its own epochs and the project may have just moved. One of the following
+// must also be true:
+//
+//   - The primary's epoch descends from the command's epoch.
+//   - Review was called for the primary's epoch after the command was sent.
 func (l *Ledger) isLate(project uuid.UUID, r Origin) bool {
 	last := l.latest[l.primaryOf(project)]
 	_, isSuccessor := last.Intact[r.Epoch]
@@ -95,8 +99,8 @@ func (l *Ledger) Due(primary string, now int64) (all []DueChange) {
 	return all
 }
 
-// Restored records that a primary stored the changes in the given epoch, at the given time in microseconds. A lock that
-// was changed or reviewed in the meantime remains due.
+// Restored records that a primary stored the changes in the given epoch, at the given time in microseconds. If a lock
+// was changed or reviewed again after the call to [Ledger.Due], it still needs restoring.
 func (l *Ledger) Restored(changes []DueChange, epoch, at int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

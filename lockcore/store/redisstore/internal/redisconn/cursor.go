@@ -5,19 +5,22 @@ import (
 	"hash/maphash"
 )
 
-// A scan cursor is valid only on the server that issued it, because each server orders names differently. After a
-// failover or slot migration, the new server silently accepts the old cursor, skips some names, and repeats about as
-// many. Duplicates therefore reveal that the server changed. A single server returns only a few duplicates, and only
-// when its hash table shrinks.
+// A scan cursor is valid only on the server that issued it, because each server orders its keys and fields differently.
+// After a failover or slot migration, the new server silently accepts the old cursor, skips some names, and repeats
+// about as many. Duplicates therefore reveal that the server changed. A single server returns only a few duplicates,
+// and only when its hash table shrinks.
 //
-// This check can miss a change that skips only a handful of names, but the alternatives are less reliable: managed
-// services hide INFO, their proxies keep connections open across a failover, and new fields skew a comparison with
-// HLEN.
+// Counting duplicates can miss a server change that skips only a handful of names, but the alternatives are less reliable:
+//
+//   - Identifying the server with INFO fails on managed services that hide it.
+//   - Watching for reconnects fails behind proxies that keep connections open across a failover.
+//   - Comparing the count with HLEN fails if fields are added during the scan.
 
 const (
 	maxPasses = 3
 
-	// Any Redis scan may return duplicates, so passes after the first tolerate one duplicate per this many names.
+	// Even a single server may return a few duplicates. When a scan is repeated, it therefore tolerates one duplicate
+	// for every namesPerHarmlessRepeat names.
 	namesPerHarmlessRepeat = 100
 )
 
@@ -25,11 +28,12 @@ const (
 var ErrServersAlternate = errors.New("the pages of a scan keep coming from different Redis servers: " +
 	"try again after the failover, and check that the address leads only to the primary")
 
-// PageReader reads and handles the page at a cursor. It calls found with each key or field, and returns the next cursor.
+// PageReader reads and handles the page at a cursor. It passes each key or field to the found callback, and returns the
+// next cursor.
 type PageReader func(cursor uint64, found func(name string)) (next uint64, err error)
 
-// ScanPages reads all pages of a SCAN or HSCAN and starts over if the server may have changed partway through. read
-// must therefore tolerate seeing a name more than once.
+// ScanPages reads all pages of a SCAN or HSCAN and starts over if the server may have changed partway through. The read
+// callback must therefore tolerate seeing a name more than once.
 func ScanPages(read PageReader) error {
 	for pass := range maxPasses {
 		names, repeats, err := scanOnce(read)

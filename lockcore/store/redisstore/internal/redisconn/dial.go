@@ -20,7 +20,7 @@ func dialer(secure *tls.Config, timeout time.Duration) func(context.Context, str
 			return nil, err
 		}
 
-		// Closing the connection after a timeout must discard any unsent command. Otherwise the kernel might deliver it
+		// Make Close discard any unsent data. Otherwise, the kernel could still deliver a command that timed out, even
 		// after a retry has succeeded and the client has released the lock.
 		socket.ResetOnClose(c)
 
@@ -31,9 +31,9 @@ func dialer(secure *tls.Config, timeout time.Duration) func(context.Context, str
 	}
 }
 
-// plainConn is a connection without TLS. go-redis checks a connection before each use with a system call that wakes the
-// Go runtime's sysmon thread. To avoid that, plainConn does a cheaper check first and exposes the socket only if it is
-// readable.
+// plainConn is a connection without TLS that makes go-redis's health check cheaper. That check runs before each use,
+// and its system call wakes the Go runtime's sysmon thread. To avoid the cost, plainConn first tests whether the socket
+// is readable. If it isn't, the connection looks healthy, and go-redis gets a stub to check instead.
 type plainConn struct{ net.Conn }
 
 func (c plainConn) SyscallConn() (syscall.RawConn, error) {

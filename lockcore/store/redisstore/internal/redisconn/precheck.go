@@ -15,10 +15,11 @@ var (
 	errNoConnection = errors.New("the server has closed the connection, or another connection to it has timed out")
 )
 
-// precheck is a hook for Windows, where go-redis doesn't check idle connections before using them. Without it, each
-// closed connection would fail a request and each unresponsive one would cost a timeout, so the gateway could miss the
-// recovery pause. With it, a bad connection fails before anything is written, and the command is retried on the next
-// connection.
+// precheck is a hook that checks idle connections before they're used, which go-redis doesn't do on Windows. A bad
+// connection then fails before anything is written, and the command is retried on the next one.
+//
+// Without the hook, each closed connection would fail a request and each unresponsive one would cost a timeout. The
+// gateway might then not reach Redis until the recovery pause was over.
 type precheck struct{ poolSize int }
 
 func (p precheck) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
@@ -42,8 +43,9 @@ func (p precheck) skipUnusable(send func() error, commands ...redis.Cmder) error
 		setErrors(commands, nil)
 	}
 
-	// Don't return errUnsent, because connection setup commands also pass through this hook. The cluster client already
-	// retries a pipeline after a failed setup, and if this hook retried as well, the pipeline would run twice.
+	// Don't return errUnsent. These may be connection setup commands, nested inside a pipeline's call to this hook, and
+	// errUnsent would make that outer call retry. The cluster client also retries after a failed setup, so the pipeline
+	// would run twice.
 	setErrors(commands, errNoConnection)
 	return errNoConnection
 }

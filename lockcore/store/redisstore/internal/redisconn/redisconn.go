@@ -1,10 +1,10 @@
-// Package redisconn creates the Redis clients for the lock store and package redisrecords. It also provides
+// Package redisconn creates the Redis clients for the lock store and the redisrecords package. It also provides
 // [ScanPages], for scans that a failover may interrupt.
 //
 // No call outlives its context's deadline, and the single-server and sentinel clients never retry a command.
 //
-// The cluster client does retry after a lost reply, unless the command opts out with NoRetry, as lock and quota
-// decisions do. The usage, list and history scripts are safe to retry, and any new script must be too.
+// The cluster client does retry a command if its reply is lost. Lock and quota commands opt out of that with NoRetry.
+// The usage, list and history scripts are safe to retry, and any new script must be too.
 package redisconn
 
 import (
@@ -22,7 +22,7 @@ import (
 // Config specifies how to connect to Redis.
 type Config struct {
 	URL      string
-	Mode     string        // single, sentinel or cluster; if empty, cluster when the URL has addr options, else single
+	Mode     string        // "single", "sentinel" or "cluster"; defaults to "cluster" if the URL has addr options, else "single"
 	TLS      *tls.Config   // settings for a rediss:// URL; nil trusts the system's certificate authorities
 	Timeout  time.Duration // time limit for one round trip
 	PoolSize int           // connections to each node
@@ -52,8 +52,8 @@ func openOn(system string, c Config) (redis.UniversalClient, error) {
 	o.Dialer = dialer(secure, c.Timeout)
 	o.TLSConfig = nil
 
-	// Within a single dial, go-redis tries an unresponsive sentinel twice before moving on. With a shorter timeout, it
-	// would never reach the others.
+	// Allow extra time for dialing. Within a single dial, go-redis tries an unresponsive sentinel twice before moving
+	// on. With a shorter timeout, it would never reach the other sentinels.
 	o.DialTimeout = 4 * c.Timeout
 	o.DialerRetries = 1
 	o.ReadTimeout = c.Timeout
@@ -64,7 +64,7 @@ func openOn(system string, c Config) (redis.UniversalClient, error) {
 	o.PoolSize = c.PoolSize
 	o.PipelinePoolSize = -1         // with a separate pool for pipelines, go-redis would dial an unreachable server twice
 	o.ConnMaxIdleTime = time.Minute // firewalls silently drop idle connections
-	o.PoolFIFO = true               // probes then keep every connection alive, so infrequent requests don't have to dial
+	o.PoolFIFO = true               // rotate connections so that probes keep them all alive and requests needn't dial
 	o.ReadBufferSize = redis.DefaultPipelineBufferSize
 	o.WriteBufferSize = redis.DefaultPipelineBufferSize
 

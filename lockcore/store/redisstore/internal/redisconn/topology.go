@@ -22,7 +22,8 @@ func (slotsOnly) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 			return next(ctx, command)
 		}
 
-		// If both commands fail, go-redis reports only the CLUSTER SHARDS error, so return the real failure here.
+		// Try CLUSTER SLOTS here and return its error, if any. When both commands fail, go-redis reports only the
+		// CLUSTER SHARDS error, so errShardsUnused would hide the real cause.
 		if err := next(ctx, redis.NewClusterSlotsCmd(ctx, "cluster", "slots")); err != nil {
 			return err
 		}

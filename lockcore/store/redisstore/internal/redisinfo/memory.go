@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// MemoryScript defines the Lua function memory, for the scripts that are appended to it.
+// MemoryScript defines a Lua function named "memory". Prepend it to any script that calls that function.
 //
 //go:embed memory.lua
 var MemoryScript string

@@ -53,7 +53,7 @@ func (s Storage) Segments(ctx context.Context) ([]history.Segment, error) {
 	for name, value := range fields {
 		var numbers [3]int64
 		for i, digits := range strings.SplitN(value, " ", len(numbers)) {
-			numbers[i], _ = strconv.ParseInt(digits, 10, 64) // a corrupt segment looks old and gets removed
+			numbers[i], _ = strconv.ParseInt(digits, 10, 64) // on error, the time is 0, so the segment is removed as expired
 		}
 		segments = append(segments, history.Segment{Name: name, First: numbers[0], Last: numbers[1], Size: numbers[2]})
 	}

@@ -10,9 +10,11 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// listsPrefix is the prefix of the keys described in lists_swap.lua. The {audit} hash tag puts them on the same node as
-// the history, so that one memory check covers both. The {lists} part keeps them from matching {audit}:*, the pattern
-// that operators use to erase the history. They still match ~{*}:*, the key pattern in the documented ACL.
+// listsPrefix is the prefix of the keys described in lists_swap.lua. It meets three requirements:
+//
+//   - The {audit} hash tag puts the keys on the same node as the history, so that one memory check covers both.
+//   - The {lists} part keeps them from matching {audit}:*, the pattern that operators use to erase the history.
+//   - The keys still match ~{*}:*, the key pattern in the documented ACL.
 const listsPrefix = "{audit}{lists}:"
 
 var (

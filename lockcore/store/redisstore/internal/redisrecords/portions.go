@@ -21,8 +21,12 @@ const (
 	slowPage            = 300 * time.Millisecond // if a page takes this long, a larger one could time out
 )
 
-// runsPerTrip returns how many script runs to pipeline, given how long a single run took including its round trip. Each
-// run takes Redis up to about a millisecond, so this leaves Redis idle half the time.
+// runsPerTrip returns how many script runs to send in one pipeline. The single argument is how long one run took,
+// including its round trip.
+//
+// A remote Redis gets one run per millisecond of that time, and each run takes up to about a millisecond. Redis
+// therefore spends no longer on a pipeline than it spends waiting for the next one, which leaves half its time for
+// other work.
 func runsPerTrip(single time.Duration, maxRuns int) int {
 	if single < remoteRoundTrip {
 		return 1
@@ -47,7 +51,8 @@ func scanHash(ctx context.Context, client redis.UniversalClient, key string, vis
 		}
 		visit(page)
 
-		// Use a higher threshold here, because a large page takes a few milliseconds even from a local Redis.
+		// Request larger pages if Redis is remote. Use twice the usual threshold to decide that, because a page takes a
+		// few milliseconds even from a local Redis.
 		fastest = min(fastest, took)
 		fields = fieldsPerScan
 		if fastest >= 2*remoteRoundTrip && took < slowPage {

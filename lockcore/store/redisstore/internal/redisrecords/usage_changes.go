@@ -88,8 +88,8 @@ func wrapIfLogForbidden(err error) error {
 	return fmt.Errorf("%w: allow the Redis user EXPIRE, TTL and ZREMRANGEBYRANK, or whatever ACL LOG shows: %w", usage.ErrLogForbidden, err)
 }
 
-// applyRecord parses a record into totals and returns its ID. ok is false if the record is corrupt or its predecessor's
-// ID doesn't match the after argument.
+// applyRecord parses a change log record into totals and returns the record's ID. The after argument is the ID of the
+// last record read. If this record doesn't directly follow that one, or is corrupt, ok is false.
 func applyRecord(record string, after int64, totals map[uuid.UUID]usage.Totals) (id int64, ok bool) {
 	head, lines, _ := strings.Cut(record, "\n")
 	var previous, entries, projects int64

@@ -47,7 +47,7 @@ var _ history.UsageSizer = Storage{}
 
 // UsageSize implements history.UsageSizer.
 func (s Storage) UsageSize(ctx context.Context) (history.UsageSize, error) {
-	found, err := s.info(ctx) // not s.memory, which would hide an eviction from FreeSpace
+	found, err := s.info(ctx) // don't use s.memory: it reports each eviction only once, and FreeSpace needs to see it
 	m := redisinfo.MemoryOf(found)
 	if err != nil || !m.IsKnown() || m.IsUnlimited() {
 		return history.UsageSize{}, err
@@ -65,7 +65,7 @@ func (s Storage) UsageSize(ctx context.Context) (history.UsageSize, error) {
 
 	// Use the estimated size here, to match EvictDays.
 	size.MayLoseDays = m.Spare(nearlyFullPercent) < 0 && size.Bytes > m.Limit/100*daysPercent
-	if size.IsSignificant() || size.MayLoseDays { // otherwise the estimate will do, which saves hundreds of commands
+	if size.IsSignificant() || size.MayLoseDays { // measuring takes hundreds of commands, so do it only if the size matters
 		_, size.Bytes, err = s.measure(ctx, periods)
 	}
 	return size, err
@@ -101,7 +101,7 @@ func sizeOfPeriod(p usage.Summary, replies []*redis.IntCmd) (bytes int64, err er
 		case err == nil, errors.Is(err, redis.Nil):
 			bytes += reply.Val()
 		case isInfoForbidden(err):
-			return p.Bytes * 2 / 3, nil // lower bound for a large hash
+			return p.Bytes * 2 / 3, nil // fall back to the estimate; a large hash takes at least two thirds of it
 		default:
 			return 0, err
 		}
@@ -109,9 +109,9 @@ func sizeOfPeriod(p usage.Summary, replies []*redis.IntCmd) (bytes int64, err er
 	return bytes, nil
 }
 
-// evictableDays returns the [usage.OldDays] that may be deleted, with their measured sizes. It stops once the remaining
-// usage fits within daysPercent of the limit. Without that floor, slow growth in other data would eventually evict
-// every old day while freeing almost no space.
+// evictableDays returns the [usage.OldDays] that may be deleted, with their measured sizes. It stops adding days once
+// the remaining usage data would fit within daysPercent of the memory limit. Otherwise, as other data slowly filled
+// Redis, every old day would eventually be deleted even though that frees almost no memory.
 func (s Storage) evictableDays(ctx context.Context) (days []usage.Summary, bytes int64, err error) {
 	serverTime, err := s.client.Time(ctx).Result()
 	if err != nil {
@@ -126,7 +126,8 @@ func (s Storage) evictableDays(ctx context.Context) (days []usage.Summary, bytes
 		return nil, 0, err
 	}
 
-	// The total is read last, so that another gateway's evictions can only shorten the list.
+	// Read the total size last. If another gateway is evicting days concurrently, the total is then lower, so we select
+	// fewer days rather than too many.
 	total, err := s.UsageSize(ctx)
 	if err != nil || !total.MayLoseDays {
 		return nil, 0, err

@@ -13,7 +13,8 @@ import (
 var scriptsFolder = flag.String("write-scripts", "", "folder to which the joined Lua scripts are written, for make lint")
 
 // CheckScripts fails the test if a file in the lua directory isn't part of any of the given scripts. With
-// -write-scripts, it also writes the scripts out for the linter, so their names must be unique across packages.
+// -write-scripts, it also writes the scripts out for the linter. All packages write to the same directory, so script
+// names must be unique across packages.
 func CheckScripts(t *testing.T, scripts map[string]string) {
 	t.Helper()
 	files, err := filepath.Glob("lua/*.lua")
