@@ -72,7 +72,7 @@ func (p process) fetch(ctx context.Context, admin *adminFlags, route adminRoute,
 	return header, nil
 }
 
-// warnIncomplete prints each caveat about a result as a warning.
+// warnIncomplete prints a warning for each string in caveats, such as a reason why a result may be incomplete.
 func (p process) warnIncomplete(caveats []string) {
 	for _, caveat := range caveats {
 		fmt.Fprintln(p.stderr, "warning:", plain(caveat))

@@ -14,12 +14,13 @@ import (
 
 // Gateways flush usage every 5 seconds, so a period's totals are incomplete for a short while after it ends.
 const (
-	settlingTime  = 30 * time.Second // how long after a period ends to retry incomplete responses
+	settlingTime  = 30 * time.Second // incomplete responses are retried until this much time has passed since the period ended
 	settlingPause = 2 * time.Second
 )
 
-// checkLastMonth returns an error if a new month has begun in now's time zone but not yet in UTC. In that window,
-// "--month last" would select the month that was already billed.
+// checkLastMonth returns an error if a new month has begun in the local time zone (that of now) but not yet in UTC.
+// Billing uses UTC, so during those hours "--month last" would select one month too early: a month that was already
+// billed.
 func checkLastMonth(now time.Time) error {
 	current := usage.Month.At(now)
 	year, month, _ := now.Date()
@@ -62,11 +63,11 @@ func (f usageFlags) checkExact(header http.Header) error {
 	return nil
 }
 
-// fetchSettled fetches the usage rows. If the period just ended, as when a billing cron job runs at midnight, it
-// retries until every gateway has flushed its usage or settlingTime has passed.
+// fetchSettled fetches the usage rows. If the period just ended, it retries until every gateway has flushed its usage
+// or settlingTime has passed. This matters for billing cron jobs that run at midnight.
 func (f usageFlags) fetchSettled(ctx context.Context, fetch func(*[]usageapi.Row) (http.Header, error)) ([]usageapi.Row, http.Header, error) {
 	until := f.requested.Until
-	endsOnTheHour := usage.Hour.At(until).Start().Equal(until) // otherwise it's rounded up to include an unfinished hour
+	endsOnTheHour := usage.Hour.At(until).Start().Equal(until) // any other end time is rounded up, so its hour isn't over yet
 
 	for {
 		var rows []usageapi.Row

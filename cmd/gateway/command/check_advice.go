@@ -8,8 +8,9 @@ import (
 // settingAdvice matches the trailing "set NAME to ..." advice in a finding and captures NAME.
 var settingAdvice = regexp.MustCompile(`: set (?:its )?(\S+) to .*$`)
 
-// shortenRepeatedAdvice replaces repeated advice with a reference to its first occurrence, since one Redis setting can
-// cause several findings. It modifies the lists in place. Pass them in the order they will be printed.
+// shortenRepeatedAdvice replaces repeated advice with a reference to its first occurrence. Advice repeats when one
+// Redis setting causes several findings. The lists are modified in place and must be passed in the order they will be
+// printed.
 func shortenRepeatedAdvice(lists ...[]string) {
 	given := map[string]bool{}
 	for _, findings := range lists {

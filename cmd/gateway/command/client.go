@@ -18,7 +18,7 @@ const keyVariable = "LOCKS_KEY"
 var errClientUnset = errors.New("LOCKS_URL or LOCKS_KEY is not set: with gateway dev, run: source gateway-data/env; " +
 	"otherwise, set them to the gateway's address and a key from gateway key create, or put the key in LOCKS_KEY_FILE")
 
-// httpScheme matches the start of a valid LOCKS_URL. The clients check the rest.
+// httpScheme matches the start of a valid LOCKS_URL. The lock and registry clients validate the rest of the URL.
 var httpScheme = regexp.MustCompile(`(?i)^https?://`)
 
 // lockClient returns a lock client configured from the environment.
@@ -47,13 +47,13 @@ func (p process) clientSettings() (url, key, keyFile string, err error) {
 	keyFile = input.Clean(p.environ["LOCKS_KEY_FILE"])
 
 	switch {
-	case url != "" && !httpScheme.MatchString(url): // don't echo the value: it may be a misplaced key
+	case url != "" && !httpScheme.MatchString(url): // don't echo the value, in case it's an API key set by mistake
 		return "", "", "", errors.New("LOCKS_URL: must start with http:// or https://, as in http://localhost:8080")
 	case url != "" && key != "":
 		return url, key, "", nil
 	case url != "" && keyFile != "":
 		if _, err := os.Stat(keyFile); err != nil {
-			return "", "", "", fmt.Errorf("LOCKS_KEY_FILE: %w", errors.Unwrap(err)) // omit the path: it may be a misplaced key
+			return "", "", "", fmt.Errorf("LOCKS_KEY_FILE: %w", errors.Unwrap(err)) // omit the path, in case it's actually the API key
 		}
 		return url, "", keyFile, nil
 	case url != "" && p.environ["LOCK_FENCING_TOKEN"] != "":

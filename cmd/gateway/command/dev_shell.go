@@ -36,8 +36,8 @@ var posixShell = devShell{
 	quote: shell.Quote,
 }
 
-// powerShell works around two Windows PowerShell defaults: it won't run script files, and it needs a byte order mark to
-// read a file as UTF-8.
+// powerShell holds the templates for Windows PowerShell. By default, that shell won't run script files, so the
+// instructions use Invoke-Expression. The script starts with a byte order mark so that it's read as UTF-8.
 var powerShell = devShell{
 	file:   "env.ps1",
 	script: "\ufeff$env:LOCKS_URL = %s\n$env:LOCKS_KEY = %s\n$env:GATEWAY_ADMIN_ADDR = %s\n$env:PATH += ';' + %s\n",

@@ -36,8 +36,8 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 		if p.file, err = os.CreateTemp("", "gateway-audit-"); err != nil {
 			return fmt.Errorf("a result this large needs a temporary file: %w; set TMPDIR to a directory with free space", err)
 		}
-		// Unlink the file immediately, since SIGPIPE would leave no chance to clean up. Windows can't remove an open
-		// file, so the close method tries again.
+		// Unlink the file immediately, because SIGPIPE could kill the process before it cleans up. This fails on
+		// Windows, which can't remove an open file, so the close method tries again.
 		_ = os.Remove(p.file.Name())
 	}
 

@@ -44,8 +44,8 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	return err
 }
 
-// projectToFree resolves the --project value. It reads the policy and registry only to look up a name, so that an
-// operator can still free locks by UUID when either is broken.
+// projectToFree resolves the --project value. It reads the policy and the registry only if the value is a name. An
+// operator can therefore still free locks by project UUID when the policy or the registry is broken.
 func (p process) projectToFree(ctx context.Context, text string) (uuid.UUID, error) {
 	if input.Clean(text) == "" {
 		return uuid.Nil, errors.New("--project is missing: specify the project's UUID or name")

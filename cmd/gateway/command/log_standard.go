@@ -10,11 +10,11 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
-// standardLog forwards output from package log to the service log. These messages have no level, so GATEWAY_LOG_LEVEL
-// doesn't filter them.
+// standardLog forwards output from the standard log package to the service log. These messages have no level, so
+// GATEWAY_LOG_LEVEL doesn't filter them.
 //
-// Package log doesn't tell its writer who the caller is or whether the process is about to exit, so standardLog
-// inspects the stack to find out.
+// standardLog needs to know who logged a message and whether the process is about to exit. The log package doesn't pass
+// that information to its writer, so standardLog inspects the stack.
 type standardLog struct {
 	handler slog.Handler
 	flush   func() // flushes the service log's queue
@@ -30,7 +30,7 @@ func (l standardLog) Write(message []byte) (int, error) {
 		level = slog.LevelError
 		defer l.flush()
 	case strings.HasPrefix(caller, "net/http"), strings.HasPrefix(caller, "golang.org/x/net/http2"):
-		return len(message), nil // drop it: it may quote secrets from a server's response
+		return len(message), nil // drop the message: it may quote secrets from an HTTP response
 	}
 
 	text := mask.Tokens(strings.TrimSuffix(string(message), "\n"))

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// explainPreflights prints how CORS preflights are handled. plain is an OPTIONS request without preflight headers.
+// explainPreflights prints how CORS preflights are handled. The plain argument is an OPTIONS request without preflight headers.
 func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.RequestHeader, check ipCheck) {
 	check.lists.Project = nil // a preflight has no credential
 
@@ -27,7 +27,8 @@ func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.R
 		return preflightOutcome(routes, &header, check)
 	}
 
-	// Route patterns can't specify OPTIONS, so use it as the baseline and list only the methods whose outcome differs.
+	// Route patterns can't specify OPTIONS, so its outcome is that of any method without a pattern of its own. List
+	// only the methods whose outcome differs from that baseline.
 	usual := outcomeFor(http.MethodOptions)
 	rest := "any method"
 	for _, method := range routekey.Methods {

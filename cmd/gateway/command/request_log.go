@@ -103,7 +103,7 @@ func (l *requestLog) sender(line *audit.Entry) string {
 	return cmp.Or(name, eventCaller(line))
 }
 
-// result describes the outcome of a request, if the status isn't enough.
+// result describes the outcome of a request. It returns "" if the HTTP status says enough.
 func result(e *audit.Entry) string {
 	left := humanize.ShortDuration(e.ExpiresAt.Time().Sub(e.End()).Round(time.Second))
 	read := e.Operation == lockcore.Read.String()

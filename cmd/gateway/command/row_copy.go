@@ -50,8 +50,9 @@ func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 	return nil
 }
 
-// rowKeepers returns the Keepers that hold the source's and target's records. Normally these are the stores themselves.
-// If GATEWAY_AUDIT_HISTORY is a separate server, it's used for the side that matches GATEWAY_STORE.
+// rowKeepers returns the Keepers that hold the usage, jobs and key list of the source and the target. Normally these
+// are the stores themselves. If GATEWAY_AUDIT_HISTORY is a separate server, that server is the Keeper for the side
+// whose URL equals GATEWAY_STORE.
 func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err error) {
 	sides := []*copySide{from, to}
 	for i, side := range sides {
@@ -88,8 +89,8 @@ func (s *copySide) usageFile() string {
 	return s.settings.Store.Path + history.RowsSuffix
 }
 
-// copyUsage copies daily and monthly usage. An empty source produces a warning, and an unreadable one an error.
-// sourceFile is the source's usageFile.
+// copyUsage copies daily and monthly usage. It prints a warning if the source is empty, and returns an error if the
+// source is unreadable. sourceFile is the path returned by the source's usageFile method.
 func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, progress io.Writer) error {
 	caveats, err := usage.Copy(ctx, from.UsageLocation(), to.UsageLocation())
 	switch {
@@ -124,7 +125,8 @@ func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) e
 	return jobs.Add(ctx, to, rows)
 }
 
-// copyKeys copies the key list, so that keys that are no longer in use still show up in the target.
+// copyKeys copies the list of API keys that gateways have seen. Otherwise the target would list only the keys used
+// after the migration.
 func copyKeys(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
 	rows, err := keys.Read(ctx, from)
 	if err != nil && !errors.Is(err, storeerr.ErrNoTables) {

@@ -14,8 +14,8 @@ import (
 // serviceCommand is a wrapper, installed by the OS package, that runs commands with the systemd service's settings.
 const serviceCommand = "gateway-service"
 
-// serviceHint returns a hint to append to a configuration error if no GATEWAY_* variables are set and the systemd
-// service is installed. In that case, the user probably meant to use the service's settings.
+// serviceHint returns advice to append to a configuration error. If the systemd service is installed and no GATEWAY_*
+// variables are set, the user probably meant to use the service's settings. In all other cases, it returns "".
 func (p process) serviceHint() string {
 	for name := range p.environ {
 		if strings.HasPrefix(name, "GATEWAY_") {
@@ -41,8 +41,8 @@ func (p process) notifyReady() {
 // maxStatus is the maximum status length in bytes. systemd ignores messages of 4 KiB or more.
 const maxStatus = 4000
 
-// notifyFailure tells systemd why the gateway is exiting, so that "systemctl status" can show the reason. That command
-// often misses the journal entries of a short-lived process.
+// notifyFailure tells systemd why the gateway is exiting, so that "systemctl status" can show the reason. Logging the
+// reason isn't enough, because systemctl often misses the journal entries of a short-lived process.
 func (p process) notifyFailure(reason error) {
 	status := strings.ToValidUTF8(health.OneLine(reason.Error()), "?")
 	_ = p.notify("STATUS=" + humanize.Truncate(status, maxStatus)) // the reason is also printed to stderr

@@ -9,7 +9,8 @@ import (
 	"sync"
 )
 
-// storeLog is a slog.Handler that collects a store's warnings so that "gateway check" can print them with its own.
+// storeLog is a slog.Handler that collects the warnings that a store logs. "gateway check" prints them along with its
+// other warnings.
 type storeLog struct {
 	setting string // variable name that prefixes each warning; defaults to GATEWAY_STORE
 
@@ -24,7 +25,7 @@ func (l *storeLog) WithGroup(string) slog.Handler                  { return l }
 func (l *storeLog) Handle(_ context.Context, r slog.Record) error {
 	line := cmp.Or(l.setting, "GATEWAY_STORE") + ": " + r.Message
 	r.Attrs(func(a slog.Attr) bool {
-		line += fmt.Sprintf(" (%s: %q)", a.Key, a.Value) // quote the value, since it may come from the server
+		line += fmt.Sprintf(" (%s: %q)", a.Key, a.Value) // quote the value, since it may come from the database server
 		return true
 	})
 

@@ -16,8 +16,8 @@ import (
 // plain replaces characters that could change the terminal's state.
 func plain(text string) string { return spelling.Printable(text) }
 
-// otherCommands lists the prefixes of commands that messages suggest, apart from gateway subcommands. The line wrapper
-// uses them to avoid splitting a command.
+// otherCommands lists prefixes of the shell commands that appear in messages, so that word wrapping can keep each
+// command on one line. The gateway's own subcommands aren't listed here, because wrappedAt adds them.
 var otherCommands = []string{
 	"gateway -h", "gateway help", serviceCommand, "chmod", "mariadb", "openssl", "source", "sudo", "systemctl", "CONFIG SET",
 }
