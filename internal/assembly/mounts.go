@@ -11,7 +11,8 @@ func (g *Gateway) watchMounts() {
 	g.closeLater(g.mounts)
 }
 
-// mountProblems returns a problem for each single-file mount that is stale because its source was replaced.
+// mountProblems returns a problem for each individually mounted file that still has its old content after being
+// replaced on the host.
 func (g *Gateway) mountProblems() (all []health.Problem) {
 	for _, source := range g.mounts.Stale() {
 		all = append(all, health.MountStale.About(source.Setting, source.Path+" is mounted on its own, and still has the old content"))

@@ -24,8 +24,8 @@ func truncateChanges(all []string) []string {
 	return append(all[:maxLoggedChanges], "and more")
 }
 
-// limitChanges describes changes to default, plan and project limits, in that order. Each change is listed where it's
-// defined, not for every plan and project that inherits it. It may stop early once it exceeds maxLoggedChanges.
+// limitChanges describes changes to default, plan and project limits, in that order. A changed limit is listed once,
+// rather than for every plan and project that inherits it. The list may be cut short after maxLoggedChanges entries.
 func limitChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
 	note := func(owner string, changes []string) {
 		for _, change := range changes {
@@ -79,7 +79,8 @@ func projectChanges(before, after *policy.Policy, id uuid.UUID) (changes []strin
 	return changes
 }
 
-// changedLimits describes the limits whose values changed. It considers only those set by source in either version.
+// changedLimits describes the limits whose values changed. It skips inherited limits: a limit is included only if the
+// given source sets it, either before or after the change.
 func changedLimits(before, after []policy.Explanation, source string) (changes []string) {
 	type versions struct{ was, is policy.Explanation }
 	byField := map[string]versions{}
@@ -108,8 +109,8 @@ func projectLabel(before, after *policy.Policy, id uuid.UUID) string {
 	return "project " + id.String()
 }
 
-// revocationChanges lists the keys added to or removed from each project's revoked_keys. It may stop early once it
-// exceeds maxLoggedChanges.
+// revocationChanges lists the keys added to or removed from each project's revoked_keys. The list may be cut short
+// after maxLoggedChanges entries.
 func revocationChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
 	for _, id := range projects {
 		if len(all) > maxLoggedChanges {
@@ -117,7 +118,7 @@ func revocationChanges(before, after *policy.Policy, projects []uuid.UUID) (all 
 		}
 
 		note := func(change string, in, notIn policy.Project) {
-			for _, key := range in.RevokedIDs() { // safe to log, even if a full key was pasted into the policy
+			for _, key := range in.RevokedIDs() { // RevokedIDs never returns a secret, even if one was pasted into the policy
 				if !notIn.Revoked(key) {
 					all = append(all, fmt.Sprintf("%s: %s %.200s", projectLabel(before, after, id), change, key))
 				}

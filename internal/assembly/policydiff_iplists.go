@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// ipListChanges lists the entries added to or removed from each IP list. It may stop early once it exceeds maxLoggedChanges.
+// ipListChanges lists the entries added to or removed from each IP list. The result may be cut short after
+// maxLoggedChanges changes.
 func ipListChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
 	note := func(list string, was, is *policy.IPList) {
 		if len(all) > maxLoggedChanges || isSameList(was, is) {
@@ -52,7 +53,7 @@ func ownLists(p *policy.Policy) map[string]*policy.IPList {
 	return lists
 }
 
-// entriesNotIn returns the entries of list that aren't in other.
+// entriesNotIn returns the entries that are in the first list but not the second.
 func entriesNotIn(list, other *policy.IPList) []netip.Prefix {
 	known := map[netip.Prefix]bool{}
 	for _, entry := range other.Entries() {

@@ -14,7 +14,7 @@ import (
 
 const (
 	ignoredScopeWarningTTL = 15 * time.Minute // how long the status report warns after a key's scope was last ignored
-	maxLoggedScopes        = 20               // keys logged per hour; many providers give each token a new ID
+	maxLoggedScopes        = 20               // maximum keys logged per hour, since many providers give each token a new ID
 )
 
 // ignoredScopes warns about the use of keys whose scope claim is ignored. The zero value is ready to use.
@@ -41,7 +41,7 @@ func (s *ignoredScopes) recordUse(key scopedKey, at time.Time) (shouldLog bool) 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if at.After(s.lastUse) { // long-running requests are reverified with their original arrival time
+	if at.After(s.lastUse) { // times can be out of order: a long request is reverified with its arrival time
 		s.lastUse = at
 	}
 	if at.Sub(s.loggedSince) >= time.Hour {

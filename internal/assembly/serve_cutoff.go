@@ -8,13 +8,13 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// This file cancels requests that outlast the shutdown timeout. Streams are charged and audited when they end, so they
-// must end before the records are closed. A request that is still unbilled at that point is recorded as a usage gap;
-// see usage.Meter.Close.
+// This file cancels requests that outlast the shutdown timeout. A stream is billed and audited only when it ends, so it
+// must end while the usage and audit records are still open. If a request is still unbilled when they close, the usage
+// for that period is marked as incomplete; see usage.Meter.Close.
 
 const (
 	cutOffTime         = 500 * time.Millisecond // how long to wait for all requests to end
-	maxCutOffTime      = 5 * time.Second        // longest wait for pending charges and end events, if their number keeps falling
+	maxCutOffTime      = 5 * time.Second        // maximum wait while requests are still being billed and audited
 	cutOffPollInterval = 10 * time.Millisecond  // time between checks
 	cutOffStall        = cutOffTime / 2         // how long an HTTP/2 connection may block writes before it's reset
 )
@@ -62,17 +62,19 @@ func (g *Gateway) awaitConnections(ctx context.Context, clients *clientconn.List
 	}
 }
 
-// cancelForwarded cancels forwarded requests, then resets stalled HTTP/2 connections, whose requests can't end
-// otherwise. Canceling first makes their end events blame the shutdown rather than the client.
+// cancelForwarded cancels forwarded requests and then resets stalled HTTP/2 connections. A reset is the only way to end
+// the requests on such a connection. Canceling must come first so that the audit events name the shutdown as the cause,
+// rather than the client.
 func (g *Gateway) cancelForwarded(clients *clientconn.Listener) {
 	g.proxy.Cancel()
 	clients.ResetStalledHTTP2(cutOffStall)
 }
 
-// unrecorded returns the number of pending charges and end events.
+// unrecorded returns the number of charges and end-of-stream audit events that have yet to be recorded.
 func (g *Gateway) unrecorded() int { return g.records.Usage.Unbilled() + g.proxy.OpenStreams() }
 
-// waitWhileDecreasing blocks until count returns 0, count fails to decrease for stallTimeout, or ctx is done.
+// waitWhileDecreasing polls the count function until it returns 0. It gives up if ctx is done or if the count hasn't
+// decreased within stallTimeout.
 func waitWhileDecreasing(ctx context.Context, stallTimeout time.Duration, count func() int) {
 	fewest := count()
 	fellAt := time.Now()
@@ -85,9 +87,9 @@ func waitWhileDecreasing(ctx context.Context, stallTimeout time.Duration, count 
 	}
 }
 
-// closingStart returns the base time for the audit log's close deadlines. This is normally the shutdown deadline. If
-// cutOff waited past it for charges or end events, it's the end of that wait, so that the last events still have time
-// to be written.
+// closingStart returns the time from which the timeouts for closing the audit log are measured. This is normally the
+// shutdown deadline. If cutOff was still waiting for billing or auditing at that deadline, closingStart returns the
+// time when cutOff finished. That leaves time to write the last events.
 func (g *Gateway) closingStart() time.Time {
 	if end := g.cutOffEnd.Load(); end != nil && end.After(g.shutdownEnd()) {
 		return *end

@@ -19,9 +19,9 @@ const module = "github.com/project-locks/gateway"
 //go:embed next.txt
 var next string
 
-// Version is the gateway module's version, whether it's the main module or a dependency: for example, 0.5.0 for a
-// release or 0.5.0-dev.g1234abc for a commit leading up to it. The gateway command overwrites it at startup if a
-// version was set at link time.
+// Version is the gateway module's version, whether it's the main module or a dependency. A release has a version like
+// 0.5.0, and the commits leading up to it have versions like 0.5.0-dev.g1234abc. If a version was set at link time, the
+// gateway command assigns it to Version at startup.
 var Version = version(info())
 
 var (

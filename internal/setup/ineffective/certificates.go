@@ -7,8 +7,8 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// certificates warns about ACME settings that have no effect. It also warns if the store suggests a multi-gateway
-// deployment but certificates can't be shared.
+// certificates warns about ACME settings that have no effect. If the store supports multiple gateways, it also warns
+// about settings that would keep those gateways from sharing certificates.
 func (f *finder) certificates() {
 	if len(f.Domains) == 0 {
 		f.variables("GATEWAY_DOMAINS isn't set", "GATEWAY_ACME_")
@@ -29,7 +29,8 @@ func (f *finder) certificates() {
 // HTTPSSettings returns the names of the automatic certificate and redirect settings that are set in s.
 func HTTPSSettings(s configs.Settings) (names []string) {
 	for _, set := range s.LogValue().Group() {
-		// With GATEWAY_DOMAINS, the redirect address may be a default rather than something the user set.
+		// Setting GATEWAY_DOMAINS gives the redirect address a default value. Skip the address in that case, since the
+		// user may not have set it.
 		isOwnRedirect := set.Key == "GATEWAY_REDIRECT_ADDR" && len(s.Domains) == 0
 		if set.Key == "GATEWAY_DOMAINS" || strings.HasPrefix(set.Key, "GATEWAY_ACME_") || isOwnRedirect {
 			names = append(names, set.Key)

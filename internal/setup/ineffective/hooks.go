@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// Hooks returns warnings about mismatches between p and the embedding program's hooks. filters lists the program's
-// filter names. [All] omits these warnings because the names can't be determined from the policy alone.
+// Hooks returns warnings about mismatches between p and the embedding program's hooks. The filters argument holds the
+// names of the filters that the program defines. [All] doesn't know those names, so it omits these warnings.
 func Hooks(s configs.Settings, p *policy.Policy, filters []string, findsCredentials bool) []string {
 	hasFilters := len(filters) > 0 || p.Sets("filters")
 	if !hasFilters && !findsCredentials {
@@ -61,7 +61,8 @@ func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
 	f.truncate(0, "routes")
 }
 
-// filters warns if a route lists filters, but neither it nor a route that inherits them forwards requests.
+// filters warns if a route's filters can never run, because neither that route nor any route that inherits them
+// forwards requests.
 func (f *finder) filters(r *routing.Route, forwarding []*routing.Route) {
 	if r.Filters.From != r.Prefix || len(r.Filters.Value) == 0 || r.Forwards() {
 		return

@@ -7,8 +7,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// suspensions warns about suspended: true if a route still forwards the project's requests. An operator who wants
-// that can write suspended: partly, which has the same effect without a warning.
+// suspensions warns if a project has "suspended: true" but a route still forwards its requests. If that is intended,
+// the operator can write "suspended: partly", which has the same effect without the warning.
 func (f *finder) suspensions(routes []*routing.Route) {
 	open := slices.IndexFunc(routes, (*routing.Route).AdmitsSuspended)
 	if open < 0 {

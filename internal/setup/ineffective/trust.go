@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// forwardedHeaders lists the headers accepted from a trusted proxy even if they aren't in GATEWAY_TRUSTED_HEADERS. risk
-// describes what a client can do if the proxy doesn't overwrite the header.
+// forwardedHeaders lists the headers that are accepted from a trusted proxy even if they aren't in
+// GATEWAY_TRUSTED_HEADERS. The risk field describes what a client can do if the proxy doesn't overwrite the header.
 var forwardedHeaders = []struct{ name, risk string }{
 	{"X-Forwarded-For", "choose its address, and evade its limit"},
 	{"X-Forwarded-Proto", "choose the scheme that the API sees"},

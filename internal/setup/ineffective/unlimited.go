@@ -9,8 +9,9 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// openByDefault warns about each route where a client can bypass the limits by omitting its credential, solely because
-// GATEWAY_PROXY_AUTH defaults to optional. routes must contain only forwarding routes.
+// openByDefault warns about routes where authentication is optional only because that is the default for
+// GATEWAY_PROXY_AUTH. On such a route, a client can bypass the limits by omitting its credential. Pass only routes that
+// forward requests.
 func (f *finder) openByDefault(routes []*routing.Route) {
 	isDefault := f.ProxyAuthUnset && f.ProxyAuth == configs.ProxyAuthOptional
 	if !isDefault || !f.setsLimit(limitdef.Limit.IsForAPI) {
@@ -22,7 +23,7 @@ func (f *finder) openByDefault(routes []*routing.Route) {
 	for _, r := range routes {
 		switch {
 		case r.Given.Auth != "", r.IPRequestsPerMinute.Value > 0:
-		case r.Cost > 0, r.IsLimited(): // avoidableLimits already warns, even with an explicit "auth: optional"
+		case r.Cost > 0, r.IsLimited(): // avoidableLimits already warns about these, even if "auth: optional" is explicit
 		case r.Prefix == "":
 			f.warnings = append(f.warnings, f.policy.Warning(0, "paths without a route",
 				why+"add the route / with auth: required, or with auth: optional if that is intended, or set GATEWAY_PROXY_AUTH"))
@@ -34,16 +35,16 @@ func (f *finder) openByDefault(routes []*routing.Route) {
 	f.truncate(before, "routes")
 }
 
-// uninheritedRootLimit warns about each authenticating route that has no limit when the "/" route has one. A limit on
-// "/" appears to cover the whole API, but limits and limit_groups aren't inherited. routes must contain only forwarding
-// routes.
+// uninheritedRootLimit warns if the "/" route has a limit but another authenticated route has none. Operators may
+// expect a limit on "/" to cover the whole API, but routes don't inherit limits or limit_groups. Pass only routes that
+// forward requests.
 func (f *finder) uninheritedRootLimit(routes []*routing.Route) {
 	root := slices.IndexFunc(routes, func(r *routing.Route) bool { return r.Prefix == "/" })
 	if root < 0 {
 		return
 	}
 
-	var plans [][]limitdef.Limit // the API-wide limits of each plan that limits "/"
+	var plans [][]limitdef.Limit // for each plan with a limit on the "/" route, that plan's API-wide limits
 	for _, plan := range append(f.policy.Plans(), "") {
 		limitsRoot := func(l policy.RouteExplanation) bool { return routes[root].IsLimitedAs(l.Scope) }
 		if slices.ContainsFunc(f.policy.ExplainRouteLimits(plan), limitsRoot) {

@@ -13,7 +13,7 @@ var (
 	secretComment = regexp.MustCompile(`^#` +
 		`|^(/{2,}|;+|-{2,}|::|/?\*+/?|(?i:rem))(\s|$)` +
 		`|` + commentMark + word + `([ _.,:/-]+` + word + `)*\W*$` +
-		`|` + commentMark + `[A-Za-z\d]{1,12}[.,:]?\s` + // the first word of a sentence
+		`|` + commentMark + `[A-Za-z\d]{1,12}[.,:]?\s` + // a comment marker followed by the first word of a sentence
 		`|^/\*.*\*/$|^<!--|^-----(BEGIN|END) `)
 
 	otherFormats = []struct {
@@ -43,7 +43,8 @@ func OtherFormat(line string) string {
 	return ""
 }
 
-// unexpanded is narrower than the check in [CheckLiteral], because a random secret may contain any character.
+// unexpanded matches a secret that consists entirely of a variable or command substitution. Unlike [CheckLiteral], it
+// ignores partial matches, because a random secret could contain one by chance.
 var unexpanded = regexp.MustCompile("^(\\$[A-Z_]+|\\$\\{.*\\}|\\$\\(.*\\)|`.* .*`|%[A-Z_]+%|\\{\\{.*\\}\\})$")
 
 // IsUnexpanded reports whether secret looks like an unexpanded variable or command substitution.

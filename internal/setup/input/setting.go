@@ -16,8 +16,8 @@ var (
 	strayQuote = regexp.MustCompile(`(^|://)["'“‘]|["'”’]$`)
 )
 
-// Clean strips surrounding quotes, a trailing comment and the characters that [Trim] removes from a setting's value.
-// Docker passes all of these through from env files.
+// Clean strips surrounding quotes and a trailing comment from a setting's value, then applies [Trim]. This is needed
+// because Docker passes values from env files through verbatim.
 func Clean(value string) string {
 	if parts := quoted.FindStringSubmatch(Trim(value)); parts != nil {
 		return Trim(strings.Join(parts[1:], ""))

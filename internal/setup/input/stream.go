@@ -2,8 +2,9 @@ package input
 
 import "os"
 
-// Stream returns the standard stream that a log name refers to, or nil. It also recognizes paths like /dev/stdout,
-// which can't be opened if the stream is a socket (as under systemd) or belongs to another user.
+// Stream returns the standard stream that a log name refers to, or nil. It also recognizes paths like /dev/stdout so
+// that callers don't have to open them. Opening such a path fails if the stream is a socket (as under systemd) or
+// belongs to another user.
 func Stream(name string) *os.File {
 	switch name {
 	case "stdout", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1":

@@ -12,9 +12,10 @@ import (
 // "Z". It also accepts a space in place of the zone offset's "+", because an unescaped "+" in a URL decodes to a space.
 var dateAndTime = regexp.MustCompile(`(?i)^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(?:[.,]\d+)?)? ?(?:Z|UTC|GMT|([-+ ])(\d\d):?(\d\d)?(?: UTC)?)?$`)
 
-// ParseTime parses a time from a flag or query parameter. It accepts a date, a month, a date and time, a duration
-// before now, or "now", "today" or "yesterday". The default time zone is UTC. The error lists the accepted forms and is
-// worded to follow "must be".
+// ParseTime parses a time from a flag or query parameter. It accepts a date, a month, a date and time, or a duration
+// such as 2h, meaning two hours ago. It also accepts "now", "today" and "yesterday". The default time zone is UTC.
+//
+// The error text lists the accepted forms. Callers should prefix it with a phrase like "since must be".
 func ParseTime(text string, now time.Time) (time.Time, error) {
 	text = Clean(text)
 	today := now.UTC().Truncate(24 * time.Hour)

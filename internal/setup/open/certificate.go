@@ -17,8 +17,8 @@ func Leaf(c *configs.Certificate) *x509.Certificate {
 	return current.Leaf
 }
 
-// CheckCertificate returns an error if the public listener's certificate has expired, or isn't valid yet. It ignores the
-// chain, because clients may know another path to a CA.
+// CheckCertificate returns an error if the public listener's certificate has expired or isn't valid yet. It checks only
+// the leaf. An expired intermediate may be harmless, because clients may be able to build another chain to a CA.
 func CheckCertificate(c *configs.Certificate) error {
 	leaf := Leaf(c)
 	if leaf == nil {

@@ -59,8 +59,9 @@ func CheckKeys(ctx context.Context, settings configs.Settings) error {
 	return errors.Join(ownErr, errors.Join(issuerErrs...))
 }
 
-// checkOwnKeys validates the keys that don't belong to an issuer. It builds the verifier with an empty KeyURL or
-// Issuers, as the gateway does at startup.
+// checkOwnKeys validates the signing keys that come from the settings rather than from the policy's issuers. It builds
+// the verifier with an empty auth.KeyURL or auth.Issuers, to mimic a gateway that has just started and fetched no keys
+// yet.
 func checkOwnKeys(ctx context.Context, settings configs.Settings) error {
 	if !settings.JWKSURL.IsSet() {
 		_, err := Verifier(settings, nil, new(auth.Issuers))

@@ -1,4 +1,4 @@
-// Package permission detects mistakes in the permissions granted to keys and issuer tokens.
+// Package permission checks the permissions granted to API keys and to identity provider tokens for likely mistakes.
 package permission
 
 import (
@@ -10,8 +10,9 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// Warnings reports mistakes that would prevent a credential from using locks. Other permissions are meant for routes
-// and the upstream API, so any name is allowed.
+// Warnings reports mistakes that would prevent a credential from using locks: a misspelling of locks.manage, or a role
+// that can't use that permission. It doesn't check permissions unrelated to locks, because routes and the upstream API
+// can use any name.
 func Warnings(role auth.Kind, permissions []string) (warnings []string) {
 	const manage = "locks.manage"
 	if role != auth.ServiceRole && slices.Contains(permissions, manage) {
