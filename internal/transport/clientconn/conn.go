@@ -26,27 +26,29 @@ const (
 	streamResponseGrace = 25 * time.Millisecond
 )
 
-// Conn is a client connection. If the client is still sending a request, Close first reads and discards the rest for up
-// to lingerTime. Otherwise the operating system would reset the connection, and many clients would lose a response they
-// hadn't read yet.
+// Conn is a client connection.
+//
+// If the client is still sending a request, Close first reads and discards the rest for up to lingerTime. Closing a
+// socket that has unread data would reset the connection, and many clients would then lose a response they hadn't read
+// yet.
 type Conn struct {
 	net.Conn
 
 	requestLine
 
 	listener  *Listener
-	client    netip.Addr   // key for the per-client limit (see Client); zero if exempt from that limit
+	client    netip.Addr   // address used for the per-client limit (see the Client function); zero if exempt
 	unread    atomic.Bool  // true if the client may still be sending a request
-	idleSince atomic.Int64 // clock() time when the idle period starts, or isHandling or isClosing
+	idleSince atomic.Int64 // clock() time from which the connection counts as idle, or a sentinel value (see below)
 
-	counts *clientCounts // the client's counters; nil if client is zero
+	counts *clientCounts // the client's counters; nil if the client field is zero
 	isBusy atomic.Bool   // true while it counts as busy; see PressureOn
 
 	isLingering      atomic.Bool // true while Close discards the rest of a request
-	responding       atomic.Bool // true from EndRequest until the server has written the response
+	responding       atomic.Bool // true from EndRequest until fasthttp has written the response
 	hasTimedOut      atomic.Bool // true if the connection was dropped because the client stopped reading
 	writeFailed      atomic.Bool // true once a write has failed
-	checkProxyHeader bool        // true if the next read is the first and must check for an unexpected PROXY header
+	checkProxyHeader bool        // true if the first read has yet to check for an unexpected PROXY header
 
 	http2Conn *http2Conn // nil unless this connection uses HTTP/2; set under the listener's mutex
 	stream    *h2.Stream // nil unless this is an HTTP/2 stream
@@ -76,14 +78,14 @@ func StateChanged(c net.Conn, state fasthttp.ConnState) {
 	case state == fasthttp.StateActive:
 		client.expectRequest()
 	case state == fasthttp.StateIdle:
-		client.unread.Store(false) // the server has read the whole request
+		client.unread.Store(false) // fasthttp has read the whole request
 		client.responding.Store(false)
 		client.setIdleSince(clock())
 	}
 }
 
-// Touch restarts a connection's idle time. It's for servers that don't call BeginRequest, whose connections
-// always count as idle.
+// Touch resets a connection's idle time to zero. It's for HTTP servers that don't call BeginRequest. Their connections
+// always count as idle, and the ones idle longest tend to be evicted first.
 func Touch(c net.Conn) {
 	if client, ok := socket.Unwrap[*Conn](c); ok {
 		client.setIdleSince(clock())
@@ -106,9 +108,10 @@ func BeginRequest(c net.Conn) bool {
 	return true
 }
 
-// EndRequest records that the response is complete and only needs to be written. From here on, progress depends on the
-// client, which may never read the response or never finish a body that the server has to discard. The connection
-// therefore becomes evictable when the server next reads or after responseGrace, whichever comes first.
+// EndRequest records that the response is complete and only needs to be written.
+//
+// From here on, the client can tie up the connection by not reading the response or not finishing its request body. To
+// prevent that, the connection becomes evictable after responseGrace or on fasthttp's next read, whichever comes first.
 func EndRequest(c net.Conn) {
 	client, ok := socket.Unwrap[*Conn](c)
 	if !ok {
@@ -197,12 +200,12 @@ func (c *Conn) Close() error {
 
 // Read implements net.Conn.
 func (c *Conn) Read(p []byte) (int, error) {
-	if c.responding.Load() { // the server reads only after it has written the response
+	if c.responding.Load() { // a read means that fasthttp has finished writing the response
 		c.responding.Store(false)
 		c.expectRequest()
 	}
 
-	mayBeHTTP2 := c.isNew && c.listener.http2.server != nil // isNew is never set on a stream or a Conn wrapped in TLS
+	mayBeHTTP2 := c.isNew && c.listener.http2.server != nil // isNew is never set for HTTP/2 streams or TLS connections
 	n, err := c.read(c.Conn, p)
 	c.noteTimeout(err)
 	if c.checkProxyHeader {

@@ -17,8 +17,8 @@ const (
 	listenerIsFull
 )
 
-// admitStream is like admit, but for a stream. If the listener is full and no connection is idle, the stream waits,
-// much as a connection would in the accept backlog.
+// admitStream is the equivalent of l.admit for an HTTP/2 stream. If the listener is full and no connection is idle, the
+// stream waits, much as a connection would in the accept backlog.
 func (l *Listener) admitStream(ctx context.Context, c *Conn) bool {
 	if ctx.Err() != nil { // the client already cancelled the request
 		return false
@@ -43,7 +43,8 @@ func (l *Listener) admitStream(ctx context.Context, c *Conn) bool {
 	return false
 }
 
-// waitingWeight returns a waiting stream's weight: 1, plus 1 per uploadUnit of body that may arrive while it waits.
+// waitingWeight estimates the memory cost of a waiting stream. The stream itself weighs 1. Each uploadUnit of request
+// body that may be buffered during the wait adds 1 more.
 func waitingWeight(c *Conn) int { return 1 + c.stream.Unread()/uploadUnit }
 
 // addWaiting adds to the total weight of waiting streams and returns the new total.
@@ -64,11 +65,13 @@ func (l *Listener) countStream(c *Conn) countResult {
 		return refused
 	}
 
-	// Do this first so that the evictions below neither close the parent nor add it back to the count.
+	// Mark the parent connection as in use first. Otherwise the evictions below could close it, or count it as an idle
+	// connection again.
 	h.streams++
 	h.conn.setIdleSince(isHandling)
 
-	// The first stream takes its parent's place in the count, unless the parent is closing or always counted.
+	// The first stream replaces its parent connection in the count, so it needs no extra space. This doesn't apply if
+	// the parent is closing or has isAlwaysCounted set.
 	if _, isCounted := l.open[h.conn]; isCounted && !h.isAlwaysCounted {
 		l.remove(h.conn)
 	} else if result := l.makeSpaceForStream(c.client); result != counted {
@@ -76,7 +79,7 @@ func (l *Listener) countStream(c *Conn) countResult {
 		return result
 	}
 
-	h.conn.idleSince.Store(isHandling) // cancels closeGracefully, since the GOAWAY covers this stream and it must be served
+	h.conn.idleSince.Store(isHandling) // cancel any graceful close: this stream arrived before GOAWAY and must be served
 	_, isParentCounted := l.open[h.conn]
 	h.conn.setBusy(isParentCounted)
 
@@ -100,8 +103,8 @@ func (l *Listener) makeSpaceForStream(client netip.Addr) countResult {
 	return counted
 }
 
-// evictWithBackoff calls evictIdle unless it failed within the last acceptPause. Streams are cheap to open, while
-// searching for idle connections is slow.
+// evictWithBackoff calls evictIdle, unless an earlier call failed less than acceptPause ago. Without the backoff, a
+// client could cheaply open many streams and trigger a slow search for idle connections with each one.
 func (l *Listener) evictWithBackoff(client netip.Addr, failedAt *int64) bool {
 	hasJustFailed := *failedAt != 0 && time.Duration(clock()-*failedAt) < acceptPause
 	if hasJustFailed {

@@ -20,12 +20,12 @@ const (
 // listener's mutex guards it.
 //
 // With HTTP/1.1, unread data stays in the kernel, which applies backpressure to the client. With HTTP/2, the gateway
-// must read it off the socket to reach other streams' frames. A client may send a full flow control window up front, so
-// queuing its upload would save no memory. An upload that doesn't fit is refused instead.
+// must read it off the socket to reach other streams' frames. An upload that doesn't fit in the budget is refused.
+// Queuing it would save no memory, because the client may send a full flow control window without waiting.
 //
-// Once an upload is being forwarded, it buffers almost nothing unless the upstream stops reading, so it releases its
-// reservation. Because upstream concurrency limits can be set very high, these unreserved uploads are capped too: at
-// worst, they double the budget.
+// An upload releases its reservation once it is being forwarded. From then on, it buffers almost nothing unless the
+// upstream stops reading. The number of these unreserved uploads is capped too, because upstream concurrency limits can
+// be set very high. In the worst case, total memory use is twice the budget.
 type uploadMemory struct {
 	shares.Shares[netip.Addr]
 
@@ -39,7 +39,8 @@ type reservation struct {
 	units  int
 }
 
-// newUploadMemory returns a budget of one unit per two allowed connections, but at least enough for a few uploads.
+// newUploadMemory returns the budget for a listener with the given connection limit. It allows one uploadUnit for every
+// two connections. Even the smallest budget has room for a few uploads.
 func newUploadMemory(connections int) uploadMemory {
 	return uploadMemory{
 		Shares:   shares.New[netip.Addr](max(connections/2, 4*h2.Window/uploadUnit)),
@@ -99,8 +100,8 @@ func (m *uploadMemory) reserve(stream *h2.Stream, wanted reservation) bool {
 	return true
 }
 
-// run releases an upload's reservation unless too many uploads are already running without one. At the maximum
-// connection limit, the cap is 512.
+// run releases an upload's reservation unless too many uploads are already running without one. The number allowed
+// grows with the listener's connection limit, up to 512.
 func (m *uploadMemory) run(stream *h2.Stream) {
 	_, isReserved := m.reserved[stream]
 	if isReserved && len(m.unreserved) < m.Limit*uploadUnit/h2.Window {

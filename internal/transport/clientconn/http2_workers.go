@@ -9,8 +9,8 @@ import (
 const (
 	workerIdleTime = time.Second // how long a goroutine waits for another stream
 
-	// maxIdleWorkers caps the number of idle goroutines. They receive streams in rotation, so without a cap, steady
-	// traffic would keep every goroutine from an earlier burst alive.
+	// maxIdleWorkers caps the number of idle goroutines. Idle goroutines take turns receiving streams, so under steady
+	// traffic none of them would time out. Without the cap, every goroutine from an earlier burst would stay alive.
 	maxIdleWorkers = 256
 )
 
@@ -27,7 +27,7 @@ func newWorkers(serve func(net.Conn) error) *workers {
 	return &workers{serve: serve, next: make(chan net.Conn), closed: make(chan struct{})}
 }
 
-// start serves a stream in the background. It never blocks and still works after close.
+// start serves a stream in the background. It never blocks, and it works even after the pool is closed.
 func (w *workers) start(stream net.Conn) {
 	select {
 	case w.next <- stream:
@@ -41,7 +41,7 @@ func (w *workers) work(stream net.Conn) {
 	defer timer.Stop()
 
 	for stream != nil {
-		_ = w.serve(stream) // the server responds to any error and closes the stream
+		_ = w.serve(stream) // fasthttp responds to any error and closes the stream
 		stream = w.await(timer)
 	}
 }

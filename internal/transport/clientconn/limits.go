@@ -29,7 +29,8 @@ func (d descriptors) upstreams(hasRedirects bool) int {
 	return max(1, left)
 }
 
-// maxClosing returns how many evicted HTTP/2 connections may remain open in addition to a listener's limit.
+// maxClosing returns how many evicted HTTP/2 connections may be closing gracefully at a time. They don't count toward
+// the listener's limit.
 func maxClosing(limit int) int { return limit / 16 }
 
 // PublicLimit returns the connection limit of the public listener. Each connection takes about 40 KB. The limit leaves

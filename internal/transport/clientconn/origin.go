@@ -7,8 +7,9 @@ import (
 
 const maxOrigin = 300 // bytes; enough for a scheme, any host name and a port
 
-// originFinder captures the Origin header of a request whose headers span multiple reads. If they turn out to be too
-// large or arrive too slowly, the server discards them all, but the error response still needs the origin.
+// originFinder captures the Origin header of a request whose headers span multiple reads. If the headers are too large
+// or arrive too slowly, fasthttp discards them all. The gateway still needs the origin to set CORS headers on the error
+// response.
 type originFinder struct {
 	searching bool
 	origin    string
@@ -36,7 +37,7 @@ func (f *originFinder) search(part []byte, first bool) {
 
 func (f *originFinder) foundOrigin() string { return f.origin }
 
-// Origin returns the unvalidated Origin header of a request whose headers the server couldn't read, or "" if unknown.
+// Origin returns the unvalidated Origin header of a request whose headers fasthttp couldn't read, or "" if unknown.
 func Origin(c net.Conn) string {
 	if f, ok := c.(interface{ foundOrigin() string }); ok {
 		return f.foundOrigin()

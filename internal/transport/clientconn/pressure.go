@@ -16,8 +16,8 @@ import (
 // response or carries a WebSocket. All other connections can be evicted, so a lock holder can connect as long as busy
 // ones don't fill the listener.
 //
-// The client's share matters because workers that hold locks can have the same address as the API's customers, if both
-// are behind a NAT or an undeclared load balancer.
+// The client's share must not fill up either. Behind a NAT or an undeclared load balancer, lock holders can have the
+// same address as the API's customers. Both then draw on the same share.
 func PressureOn(conn net.Conn) shares.Pressure {
 	c, ok := socket.Unwrap[*Conn](conn)
 	if !ok {
@@ -31,7 +31,7 @@ func PressureOn(conn net.Conn) shares.Pressure {
 	}
 
 	share := shares.Space{Size: l.share(), Used: int(c.counts.busy.Load())}
-	if c.stream != nil { // a load balancer's streams have their own cap, which excludes WebSockets and other HTTP/1.1 requests
+	if c.stream != nil { // a client's HTTP/2 streams have a separate cap, which its HTTP/1.1 connections don't count toward
 		others := share.Used - int(c.counts.busyStreams.Load())
 		share.Size = min(share.Size, others+maxClientHTTP2Conns*clientStreams)
 	}
@@ -45,7 +45,7 @@ func PressureOn(conn net.Conn) shares.Pressure {
 type clientCounts struct {
 	open        int // guarded by the listener's mutex
 	busy        atomic.Int64
-	busyStreams atomic.Int64 // the subset of busy that are HTTP/2 streams
+	busyStreams atomic.Int64 // how many of the busy connections are HTTP/2 streams
 }
 
 // setBusy sets the connection's busy flag and updates the counters. It's lock-free because it runs on every request.

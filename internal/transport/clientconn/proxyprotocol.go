@@ -35,16 +35,16 @@ const (
 	maxV1Header = 107 // bytes, according to the specification
 )
 
-// proxiedConn is a connection from a load balancer. It sits beneath Conn and TLS and strips the PROXY header.
+// proxiedConn is a connection from a load balancer. It strips the PROXY header before Conn or TLS sees the data.
 //
-// The header is parsed on the first Read because Accept must not block on a single peer. It has no timeout of its own,
-// since some load balancers don't send it until the client sends data.
+// The header is parsed on the first Read because Accept must not block on a single peer. There is no separate timeout
+// for the header, since some load balancers don't send it until the client sends data.
 type proxiedConn struct {
 	net.Conn
 	owner *Conn
 
 	hasBegun bool   // set by the first Read
-	err      error  // error from begin, returned by every Read
+	err      error  // error from the begin method, returned by every Read
 	rest     []byte // data that arrived with the header and hasn't been read yet
 
 	source  net.Addr // client address from the header; nil if there is none
@@ -72,8 +72,8 @@ func (c *proxiedConn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// begin reads the header and assigns the connection to its client. It returns io.EOF to refuse the connection, which
-// makes the server close it without a response.
+// begin reads the PROXY header and assigns the connection to its client. To refuse the connection, it returns io.EOF,
+// which makes fasthttp close it without a response.
 func (c *proxiedConn) begin() error {
 	reader := bufio.NewReader(c.Conn)
 	if _, err := reader.Peek(1); err != nil { // a health check may connect without sending anything

@@ -17,8 +17,8 @@ import (
 	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
-// errBareLF is the error for a request whose lines end with LF instead of CR LF. Without this error, the server
-// would wait for the end of the headers until a timeout.
+// errBareLF is the error for a request whose lines end with LF instead of CR LF. Without this error, fasthttp would
+// keep waiting for the end of the headers until it timed out.
 var errBareLF = errors.New("a line of the request ends with a bare LF")
 
 const (
@@ -30,8 +30,8 @@ const (
 	IdleTimeout = 620 * time.Second
 )
 
-// busyGap is the threshold for considering the process busy: consecutive responses, across all connections, must be
-// less than this far apart.
+// busyGap determines when the process counts as busy. It is busy if its last two responses, on any connections, were
+// less than busyGap apart.
 const busyGap = 200 * time.Microsecond
 
 // lastResponse is the clock() time of the latest response on any connection.
@@ -62,8 +62,8 @@ func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 		l.isNew = false
 		read = readFirst
 	} else if l.expected && l.yields {
-		// Yield first: if the request arrives in the meantime, the read won't block, which is cheaper. This only pays
-		// off in a busy process. In a quiet one, it wakes a thread that has nothing to do.
+		// Yield to give the next request time to arrive. A read that finds data waiting is cheaper than one that
+		// blocks. Yielding only pays off in a busy process; in a quiet one, it wakes a thread that has nothing to do.
 		runtime.Gosched()
 	}
 	n, err := read(from, p)
@@ -77,15 +77,16 @@ func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 	return n, err
 }
 
-// readFirst waits for the first request. Some clients connect long before they need the connection. Without readFirst,
-// the server would soon send a 408, which the client could mistake for the response to its request.
+// readFirst waits up to IdleTimeout for the first request, because some clients connect long before they need the
+// connection. fasthttp would time out much sooner and send a 408, which the client could later mistake for the response
+// to its request.
 func readFirst(from net.Conn, p []byte) (int, error) {
 	if err := from.SetReadDeadline(time.Now().Add(IdleTimeout)); err != nil {
 		return 0, err
 	}
 	n, err := from.Read(p)
 	if errors.Is(err, os.ErrDeadlineExceeded) || socket.IsError(err, syscall.ECONNRESET) { // health checks end with a reset
-		return 0, io.EOF // so the server closes the connection without a response
+		return 0, io.EOF // makes fasthttp close the connection without a response
 	}
 	if err == nil {
 		err = from.SetReadDeadline(time.Now().Add(RequestTimeout))
@@ -108,7 +109,7 @@ func (l *requestLine) stateChanged(state fasthttp.ConnState) {
 	case fasthttp.StateIdle:
 		*l = requestLine{expected: true, yields: noteResponse(clock())}
 	case fasthttp.StateActive:
-		l.expected = false // the request has begun; the server may have read its start with the previous request
+		l.expected = false // the request has begun; fasthttp may have read its first bytes along with the previous request
 	case fasthttp.StateHijacked, fasthttp.StateClosed: // other goroutines may be reading, so change nothing
 	}
 }

@@ -17,9 +17,10 @@ import (
 // DefaultSendTimeout is the default value of GATEWAY_SEND_TIMEOUT.
 const DefaultSendTimeout = 30 * time.Second
 
-// IsShared reports whether c is a stream on a trusted proxy's HTTP/2 connection. The send timeout for such a connection
-// and its streams must not exceed DefaultSendTimeout, because stalled streams can exhaust the connection's flow control
-// window and block other clients' lease renewals.
+// IsShared reports whether c is a stream on a trusted proxy's HTTP/2 connection, which many clients share.
+//
+// Stalled streams can exhaust such a connection's flow control window and block other clients' lease renewals. The send
+// timeout for the connection and its streams must therefore not exceed DefaultSendTimeout.
 func IsShared(c net.Conn) bool {
 	client, ok := socket.Unwrap[*Conn](c)
 	return ok && client.parent != nil && client.parent.isShared()
@@ -37,7 +38,8 @@ func HasTimedOut(c net.Conn) bool {
 	return client.hasTimedOut.Load()
 }
 
-// noteTimeout sets hasTimedOut if the operating system timed out the connection, an error it reports only once.
+// noteTimeout sets hasTimedOut if err shows that the operating system timed out the connection. The flag is needed
+// because the operating system reports that error only once.
 func (c *Conn) noteTimeout(err error) {
 	if err != nil && socket.IsError(err, syscall.ETIMEDOUT) {
 		c.hasTimedOut.Store(true)
@@ -100,10 +102,11 @@ func (h *http2Conn) write(p []byte) (int, error) {
 	defer h.writingSince.Store(0)
 
 	n, err := h.conn.Conn.Write(p)
-	isRetried := n > 0 && h.secure == nil // x/net resumes a partial write, but TLS can't
+	isRetried := n > 0 && h.secure == nil // x/net retries after a partial write, but that works only without TLS
 	if errors.Is(err, os.ErrDeadlineExceeded) && !isRetried {
-		// Allow some slack, since x/net sets its deadline just before the write. A write that failed much sooner was
-		// interrupted for some other reason.
+		// Count this as a send timeout if the write was blocked for at least 90% of the allowed time. The slack is
+		// needed because x/net sets its deadline just before the write. A write that failed much sooner was interrupted
+		// for some other reason.
 		h.conn.hasTimedOut.CompareAndSwap(false, h.stalledFor() > h.sendTimeout()*9/10)
 	}
 	return n, err

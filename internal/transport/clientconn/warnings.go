@@ -11,8 +11,9 @@ import (
 	"github.com/pires/go-proxyproto"
 )
 
-// DeclareBalancer tells the operator how to configure a peer that may be a load balancer. The type matters: listing a
-// TCP load balancer in GATEWAY_TRUSTED_PROXIES would let any client forge its address.
+// DeclareBalancer tells the operator how to configure a peer that may be a load balancer. HTTP and TCP load balancers
+// need different settings: listing a TCP load balancer in GATEWAY_TRUSTED_PROXIES would let any client forge its
+// address.
 const DeclareBalancer = "list an HTTP proxy in GATEWAY_TRUSTED_PROXIES, and have it set X-Forwarded-For; " +
 	"list a TCP load balancer in GATEWAY_PROXY_PROTOCOL_FROM instead, and have it send the PROXY protocol"
 
@@ -80,8 +81,8 @@ func (l *Listener) warnAboutPeer(c net.Conn, warning string) {
 // use it for load balancers.
 var sharedAddresses = netip.MustParsePrefix("100.64.0.0/10")
 
-// warnIfHeader warns if an unlisted peer sends a PROXY header, which the server refuses as a malformed request.
-// External peers trigger a warning only if the PROXY protocol is enabled.
+// warnIfHeader warns about a PROXY header from a peer that isn't listed in GATEWAY_PROXY_PROTOCOL_FROM. fasthttp will
+// refuse the header as a malformed request. External peers trigger a warning only if the PROXY protocol is enabled.
 func (l *Listener) warnIfHeader(c net.Conn, start []byte) {
 	if !bytes.HasPrefix(start, []byte("PROXY ")) && !bytes.HasPrefix(start, proxyproto.SIGV2) {
 		return

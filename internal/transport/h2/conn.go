@@ -24,11 +24,12 @@ const (
 	// maxFrame is the largest frame that a client may send, in bytes. Each connection keeps a buffer of that size.
 	maxFrame = 16 << 10
 
-	// maxTrailers is how many trailers a request may declare. x/net retains their names, which the server's own limits
-	// don't cover.
+	// maxTrailers is how many trailers a request may declare. x/net keeps their names in memory, and fasthttp's size
+	// limits don't apply to them.
 	maxTrailers = 32
 
-	// resetTime is how long a client may take to accept the reset of a stream that the gateway has closed.
+	// resetTime is how long the gateway waits for a stream reset to go through before it suspects that the whole
+	// connection has stalled.
 	resetTime = time.Second
 )
 
@@ -61,7 +62,8 @@ type Conn struct {
 	wire   *wire
 	pacer  *pacedConn // nil for a shared connection
 
-	// Each connection gets its own servers because x/net can only send GOAWAY to all of a server's connections together.
+	// Each connection gets its own pair of server objects so that it can be sent GOAWAY individually. x/net can only
+	// send GOAWAY to all of a server's connections at once.
 	server *http2.Server //nolint:staticcheck // see NewConn
 	base   *http.Server
 
@@ -70,7 +72,7 @@ type Conn struct {
 	mustGoAway atomic.Bool
 }
 
-// NewConn prepares to serve conn. start holds any bytes already read from it.
+// NewConn prepares to serve conn. The start slice holds any bytes already read from it.
 func NewConn(conn net.Conn, start []byte, config Config) *Conn {
 	c := &Conn{config: config, wire: newWire(conn, start, config.IsRetired), server: new(http2.Server)} //nolint:staticcheck // see below
 	if !config.IsShared {
@@ -84,7 +86,8 @@ func NewConn(conn net.Conn, start []byte, config Config) *Conn {
 			MaxReadFrameSize:          maxFrame,
 			WriteByteTimeout:          config.UnreadTimeout,
 			MaxReceiveBufferPerStream: Window,
-			// With a smaller connection window, waiting uploads would block the bodies of other requests.
+			// Allow a full window for every stream. Otherwise queued uploads could use up the connection's window and
+			// block the bodies of other requests.
 			MaxReceiveBufferPerConnection: config.MaxStreams * Window,
 		},
 		MaxHeaderBytes: config.MaxHeaderBytes,
@@ -149,8 +152,9 @@ func (c *Conn) handle(w http.ResponseWriter, r *http.Request) {
 	}
 	c.pacer.count(-1, -1)
 
-	// The stream has ended and no longer counts as handled, so a write must not keep its memory alive. If one stays
-	// blocked, the client has stopped reading from the whole connection, so close it.
+	// The stream has ended and is no longer counted, so its memory must be freed soon. A blocked write would prevent
+	// that. If a write stays blocked, the client has stopped reading altogether, and the only remedy is to close the
+	// connection.
 	if !s.IsComplete() && !c.config.IsShared {
 		detached := make(chan struct{})
 		defer close(detached)
@@ -163,8 +167,8 @@ func (c *Conn) handle(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// closeUnless closes the connection unless a cancelled stream's write finishes first. It allows extra time in case the
-// gateway is starved of CPU, but stops waiting once the client is clearly the cause.
+// closeUnless waits for a cancelled stream's write to finish, and closes the connection if it doesn't. The wait is
+// generous in case the gateway is starved of CPU. It ends early if the client is clearly not reading.
 func (c *Conn) closeUnless(detached <-chan struct{}) {
 	for range stuckChecks {
 		if c.pacer.isWriting() && socket.HasUnsent(c.wire.Conn) {
@@ -187,8 +191,8 @@ func (c *Conn) closeStalled(reason string) {
 	}
 }
 
-// wire is the connection passed to x/net. Its Close method only interrupts reads and writes, which lets the owner close
-// the socket without losing the end of a response.
+// wire is the connection passed to x/net. Its Close method interrupts reads and writes but leaves the socket open. The
+// caller of Serve can then close the socket gracefully, without losing the end of a response.
 type wire struct {
 	net.Conn
 
@@ -218,7 +222,7 @@ func (w *wire) Read(p []byte) (int, error) {
 
 // Write implements net.Conn.
 func (w *wire) Write(p []byte) (int, error) {
-	if w.isShut.Load() { // the deadline isn't enough, since x/net resets it before each write
+	if w.isShut.Load() { // an expired deadline wouldn't stop this write, since x/net sets a new one each time
 		return 0, net.ErrClosed
 	}
 

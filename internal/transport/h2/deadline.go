@@ -7,9 +7,9 @@ import (
 
 var longAgo = time.Unix(1, 0)
 
-// deadline is a stream's read or write deadline. As on a socket, it only affects reads and writes, not an idle stream.
-// x/net's deadlines are unsuitable: they would end a quiet event stream, and setting one after the handler returns
-// panics.
+// deadline is a stream's read or write deadline. As on a socket, it makes reads or writes fail but doesn't end an idle
+// stream. x/net's own deadlines are unsuitable because they would end a quiet event stream. They also cause a panic if
+// set after the handler returns.
 type deadline struct {
 	interrupt func() // fails the blocked transfer and all later ones
 
@@ -30,7 +30,7 @@ func (d *deadline) set(t time.Time) {
 	}
 }
 
-// begin starts a transfer and reports whether it may proceed. If so, the caller must call end afterwards.
+// begin starts a read or write and reports whether it may proceed. If so, the caller must call d.end afterwards.
 func (d *deadline) begin() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

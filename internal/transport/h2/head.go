@@ -9,13 +9,13 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// malformedHead replaces a request that can't be translated faithfully. The server refuses it with a 400 and audits it
-// like any other unparsable request.
+// malformedHead replaces a request that can't be translated faithfully to HTTP/1.1. fasthttp fails to parse it, so the
+// gateway responds with 400 and audits it like any other unparsable request.
 const malformedHead = "malformed\r\n\r\n"
 
 // head returns the request line and headers in HTTP/1.1 format. x/net has already validated the characters in the
-// target and all fields, refused hop-by-hop headers, and joined the cookies. :scheme is ignored because the client
-// controls it.
+// target and all fields, refused hop-by-hop headers, and joined the cookies. The :scheme pseudo-header is ignored
+// because the client could forge it.
 func head(r *http.Request) []byte {
 	if !hasPlainLine(r) || !hasOneHost(r) || !hasValidLength(r) {
 		return []byte(malformedHead)
@@ -75,12 +75,11 @@ func hasValidLength(r *http.Request) bool {
 	return err == nil && len(lengths) == 1 && int64(length) == r.ContentLength
 }
 
-// waitsForContinue reports whether the client sent "Expect: 100-continue". With that header, the server admits the
+// waitsForContinue reports whether the client sent "Expect: 100-continue". With that header, the gateway admits the
 // request before reading the body, and the first read makes x/net send 100 Continue.
 //
-// x/net strips the header and records it only in an unexported field. If a future version drops that field, every
-// request with a body will be admitted before the body is read. That is safe, but costs fenced requests an extra store
-// call.
+// x/net strips the header and records it only in an unexported field. If a future version drops that field, this
+// function will always return true. That is safe, but it costs an extra store call for each fenced request with a body.
 func waitsForContinue(r *http.Request) bool {
 	body := reflect.Indirect(reflect.ValueOf(r.Body))
 	if body.Kind() != reflect.Struct {

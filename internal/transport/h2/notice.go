@@ -6,17 +6,19 @@ import "golang.org/x/net/http2"
 // doesn't refuse any; see RFC 9113, section 6.8.
 const noticeFrame = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x7f\xff\xff\xff" + "\x00\x00\x00\x00"
 
-// notice decides when to send noticeFrame during shutdown. x/net's own GOAWAY is unsuitable while the port is still
-// open: it makes x/net drop requests already in transit, and load balancers can't retry a request that has a body.
+// notice decides when to send noticeFrame during shutdown.
 //
-// The notice is sent after a response because some clients abandon their in-flight requests on any GOAWAY.
+// x/net's own GOAWAY is unsuitable while the gateway is still listening. After sending it, x/net drops requests that
+// were already in transit. A load balancer can't retry such a request if it has a body.
+//
+// The notice is held back until a response ends, because some clients abandon their in-flight requests on any GOAWAY.
 type notice struct {
 	isRetired func() bool
 
 	out         frameScanner
 	inHeaders   bool // true if the next frame must be a CONTINUATION
 	isDue       bool
-	hasGoneAway bool // true after any GOAWAY, since a later one must not carry a higher stream id
+	hasGoneAway bool // true once any GOAWAY was sent; noticeFrame must not follow one with a lower stream id
 }
 
 // isNext reports whether noticeFrame has to be sent now.

@@ -13,20 +13,24 @@ const (
 	framesPerWrite = 64
 
 	// stuckChecks is how many consecutive checks must find a stream without a handler before the connection is closed.
-	// A CPU-starved gateway can take seconds to start a handler, or to end a stream after its handler returns.
+	// The number is high because a CPU-starved gateway can take seconds to start a handler, or to end a stream after
+	// its handler returns.
 	stuckChecks = 20
 
-	// refusedChecks replaces stuckChecks once x/net has started its own response. In that case the client is at fault,
-	// and a lock renewal may be stuck behind the stream. A single check isn't enough because the process may have been
-	// paused.
+	// refusedChecks replaces stuckChecks when x/net has refused a request and started sending the error response. It is
+	// lower because the delay is then the client's fault, and a lock renewal may be stuck behind the stream. It is more
+	// than 1 because the gateway process may have been paused.
 	refusedChecks = 3
 
 	checkPause = 500 * time.Millisecond
 )
 
-// pacedConn stops reading from a client that isn't reading the replies x/net generates itself: errors for refused
-// requests, and acknowledgements of frames such as PING. x/net would buffer several MB of these per connection
-// indefinitely. It provides no hook for them, so pacedConn tracks the frame headers in both directions.
+// pacedConn applies backpressure to a client that keeps sending but doesn't read.
+//
+// x/net generates some replies itself: errors for refused requests, and acknowledgements of frames such as PING. If the
+// client doesn't read them, x/net can hold several MB per connection indefinitely. pacedConn prevents this by pausing
+// reads from that client. x/net has no hook for these replies, so pacedConn detects them by tracking the frame headers
+// in both directions.
 type pacedConn struct {
 	*wire
 	onStuck func() // closes the connection
@@ -45,8 +49,8 @@ type pacedConn struct {
 	refused     uint32              // id of the last stream that x/net responded to itself
 	hasGoneAway bool                // true after GOAWAY, when x/net ignores new streams
 	changed     chan struct{}       // wakes a paused read
-	checking    bool                // true while a call to check is scheduled
-	stuckFor    int                 // number of checks since all open streams last had a handler
+	checking    bool                // true while a call to the check method is scheduled
+	stuckFor    int                 // number of consecutive checks that found a stream without a handler
 }
 
 func newPacedConn(w *wire, onStuck func()) *pacedConn {
@@ -56,8 +60,8 @@ func newPacedConn(w *wire, onStuck func()) *pacedConn {
 	}
 }
 
-// Read implements net.Conn. It never reads past a frame header, so whenever it pauses, x/net has already received all
-// earlier frames.
+// Read implements net.Conn. Each call stops at the end of the current frame header or payload. If Read pauses on a
+// frame, x/net has therefore already received all earlier frames.
 func (c *pacedConn) Read(p []byte) (int, error) {
 	n, err := c.wire.Read(p[:min(len(p), c.in.remaining())])
 	_, frame, isHeader := c.in.scan(p[:n])
@@ -169,7 +173,7 @@ func (c *pacedConn) count(handled, accepted int) {
 	}
 }
 
-// update calls change with the mutex held, then wakes any paused read.
+// update runs the given function with the mutex held, then wakes any paused read.
 func (c *pacedConn) update(change func()) {
 	c.mu.Lock()
 	change()
@@ -182,9 +186,9 @@ func (c *pacedConn) update(change func()) {
 	}
 }
 
-// watch keeps check scheduled for as long as any stream lacks a handler.
+// watch schedules a call to c.check if any open stream lacks a handler.
 func (c *pacedConn) watch() {
-	isFinishing := c.hasGoneAway && c.handled > 0 // a stream that raced with GOAWAY stays open; don't abort the others for it
+	isFinishing := c.hasGoneAway && c.handled > 0 // a stream that raced with GOAWAY never gets a handler; let the others finish
 	switch {
 	case len(c.open) <= c.handled, isFinishing, c.isShut.Load():
 		c.stuckFor = 0
@@ -194,8 +198,8 @@ func (c *pacedConn) watch() {
 	}
 }
 
-// check closes the connection if the client is using flow control to stall one of x/net's own responses. A blocked
-// write is left to its own timeout, since the client may just be slow.
+// check closes the connection if the client is using flow control to stall a response that x/net generated itself. Time
+// spent in a blocked socket write doesn't count: the client may just be slow, and that write has its own timeout.
 func (c *pacedConn) check() {
 	if c.countCheck() {
 		c.onStuck()

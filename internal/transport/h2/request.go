@@ -11,9 +11,9 @@ import (
 // request holds the state for translating a request to HTTP/1.1.
 type request struct {
 	body       io.ReadCloser
-	upload     *upload // the same as body, or nil if the body is small
+	upload     *upload // the body field as an *upload; nil if the body is small
 	ready      []byte  // translated bytes not yet read
-	chunk      []byte  // reusable buffer backing ready
+	chunk      []byte  // reusable buffer for the ready field
 	left       int64   // body bytes remaining; negative if unknown
 	mustSeeEnd bool    // true if the request declares an empty body; cleared by the first Read
 
@@ -25,7 +25,8 @@ type request struct {
 func (s *Stream) Read(p []byte) (int, error) {
 	q := &s.request
 
-	// With "Content-Length: 0", the headers complete the request, so hold them back until the client ends the stream.
+	// With "Content-Length: 0", fasthttp would act on the request as soon as it had the headers. Hold them back until
+	// the client ends the stream, which proves that the body really is empty.
 	if q.mustSeeEnd {
 		q.mustSeeEnd = false
 		if err := s.withDeadline(&s.in, "read", q.awaitEnd); err != nil {
@@ -36,7 +37,7 @@ func (s *Stream) Read(p []byte) (int, error) {
 
 	if len(q.ready) == 0 {
 		if q.left == 0 || q.isWhole.Load() || s.IsComplete() {
-			return 0, io.EOF // keeps the server from waiting for another request or reading a refused body
+			return 0, io.EOF // keeps fasthttp from waiting for another request or reading the body of a refused one
 		}
 
 		n, err := s.readBody(p)
@@ -121,7 +122,7 @@ func (q *request) appendChunk(b, part []byte) []byte {
 	return b
 }
 
-// Unread returns an upper bound on the request body bytes that x/net may still have to buffer at any one time. Don't
+// Unread returns the most request body data, in bytes, that x/net may have to buffer for this stream from now on. Don't
 // call it during a read.
 func (s *Stream) Unread() int {
 	switch q := &s.request; {
@@ -134,7 +135,7 @@ func (s *Stream) Unread() int {
 	}
 }
 
-// WhenBodyIsFreed arranges for freed to be called once, when the request body has been read or dropped. Closing the
+// WhenBodyIsFreed registers a callback that runs once, when the request body has been read or dropped. Closing the
 // stream drops the body. Don't call WhenBodyIsFreed during a read.
 func (s *Stream) WhenBodyIsFreed(freed func()) { s.request.onFreed.Store(&freed) }
 
@@ -144,10 +145,13 @@ func (s *Stream) DropBody() {
 	s.request.noteFreed()
 }
 
-// ReadAhead empties x/net's body buffer. It's for handlers that refuse bodies larger than limit bytes. A body of
-// unknown length is read until it ends or exceeds the limit. A body of known length needs no reading, since the server
-// has already read it if it's within the limit. If a read fails, the handler's next read returns the same error. Don't
-// call ReadAhead during a read.
+// ReadAhead frees x/net's body buffer, keeping only as much of the body as the handler needs. It's for handlers that
+// refuse bodies larger than limit bytes.
+//
+// If the length is unknown, ReadAhead reads until the body ends or exceeds the limit. If the length is known, it reads
+// nothing: either fasthttp already has the whole body, or the body is too large.
+//
+// If a read fails, the handler's next read returns the same error. Don't call ReadAhead during a read.
 func (s *Stream) ReadAhead(limit int) {
 	q := &s.request
 	if q.left < 0 {

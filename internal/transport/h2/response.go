@@ -38,14 +38,14 @@ type response struct {
 
 var errResponse = errors.New("the response is not valid HTTP/1.1")
 
-// Write implements net.Conn. It blocks on flow control, so a stream counts toward the connection limit for as long as
-// it holds data.
+// Write implements net.Conn. It blocks until flow control lets the data through. This keeps the stream open, and
+// counted toward the connection limit, for as long as its data is in memory.
 func (s *Stream) Write(p []byte) (int, error) {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 
 	r := &s.response
-	if s.IsComplete() { // anything more must be the body of an error response to a HEAD request
+	if s.IsComplete() { // discard extra bytes, which can only be the body of an error response to a HEAD request
 		return len(p), nil
 	}
 
@@ -64,7 +64,8 @@ func (s *Stream) Write(p []byte) (int, error) {
 	if r.next == finished {
 		s.isComplete.Store(true)
 
-		// During an upload, keep the stream open until Close. The proxy must stop reading before the stream can linger.
+		// If the client is still uploading, leave the stream open until Close. Linger will discard the rest of the
+		// upload, but it can't start until the proxy has stopped reading the body.
 		if !s.isUploading() {
 			s.end()
 		}
@@ -195,7 +196,7 @@ func (r *response) sendHead() {
 	switch {
 	case forbidsBody, !r.isChunked && r.left == 0:
 		r.next = finished
-		r.hasUnsent = r.isEarly // otherwise x/net sends the headers with the end of the stream
+		r.hasUnsent = r.isEarly // flush only if the stream stays open; ending it sends the headers anyway
 	case r.isChunked:
 		r.next = chunks
 		r.left = 0
@@ -210,8 +211,8 @@ func (r *response) sendHead() {
 // of the body.
 func (r *response) sendInterim() {
 	if r.status != http.StatusContinue {
-		// Force x/net to copy the map by adding a header it has to strip. Otherwise it might still be reading the map
-		// after a reset.
+		// Add a header that x/net has to strip, which forces it to copy the header map. Without a copy, x/net could
+		// still be reading the map after a stream reset, racing with the clear call below.
 		r.w.Header()["Transfer-Encoding"] = nil
 		r.w.WriteHeader(r.status)
 	}

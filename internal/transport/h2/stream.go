@@ -13,8 +13,8 @@ import (
 // Stream presents an HTTP/2 stream as a net.Conn. Read returns the request and Write accepts the response, both in
 // HTTP/1.1 format.
 //
-// Stream deliberately has no NetConn method. Other streams' data on the shared socket would be mistaken for a client
-// disconnect, and resetting the socket would end every stream.
+// Stream deliberately has no NetConn method, which would expose the socket that all streams share. Code that polled
+// that socket would mistake other streams' data for a client disconnect. Code that reset it would end every stream.
 type Stream struct {
 	parent net.Conn
 	ctx    context.Context // done when x/net's stream ends
@@ -50,8 +50,8 @@ func newStream(w http.ResponseWriter, r *http.Request, parent net.Conn) *Stream 
 		s.request.body = s.request.upload
 	}
 
-	// Free these fields now that head has copied them. x/net no longer needs them but retains the request while the
-	// stream is open.
+	// Clear these fields to free their memory, now that head(r) has copied them. x/net no longer needs them, but it
+	// holds on to r while the stream is open.
 	r.Header = nil
 	r.URL = nil
 	r.RequestURI = ""

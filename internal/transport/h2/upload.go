@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// SmallBody is the largest request body, in bytes, that the server reads in full before responding.
+	// SmallBody is the largest request body, in bytes, that fasthttp reads in full before responding.
 	SmallBody = 8 << 10
 
 	// quietTime is how long an upload may pause after the response is sent before it's considered abandoned.
@@ -21,8 +21,10 @@ const (
 // upload is a request body that the client may still be sending when the response is complete.
 //
 // If a response ends before its request does, x/net resets the stream. RFC 9113 allows that, but Node and Java clients
-// then lose the response or hang. An upload is therefore read to the end even if it's dropped. The only way to
-// interrupt a read in x/net is to close the body, so a goroutine reads it and passes the data through a pipe.
+// then lose the response or hang. An upload is therefore read to the end even if the gateway no longer needs it.
+//
+// A goroutine reads the body and passes the data through a pipe. Closing the pipe interrupts Read while the goroutine
+// keeps draining the body. A direct read from x/net could be interrupted only by closing the body itself.
 type upload struct {
 	source           io.ReadCloser // x/net's body
 	waitsForContinue bool          // true if the client won't send until the first read triggers 100 Continue
@@ -51,7 +53,7 @@ func (u *upload) Close() error {
 	u.start.Do(func() {
 		if u.waitsForContinue {
 			close(u.arrived)
-			_ = u.source.Close() // reading would send 100 Continue and solicit the body
+			_ = u.source.Close() // don't drain it: a read would trigger 100 Continue, and the client would start sending
 		} else {
 			go u.pump()
 		}
