@@ -28,7 +28,7 @@ type loop struct {
 	outcomes chan func() // each finished call sends a function that records its outcome
 
 	mergedAt          time.Time // time of the last merge attempt
-	needsMerge        bool      // whether the row should be merged immediately
+	needsMerge        bool      // whether to merge with the other gateways' state immediately
 	mergeFailingSince time.Time // when merges started failing; zero if the last one succeeded
 }
 
@@ -89,8 +89,8 @@ func (l *loop) idleTime() time.Duration {
 	return max(idle, time.Second)
 }
 
-// dueNames returns the names to order now, based on this gateway's state. If they can't all be ordered concurrently,
-// those with the fewest failures go first.
+// dueNames returns the domain names that need a certificate now, based on this gateway's state. If their orders can't
+// all run concurrently, the names with the fewest failures go first.
 func (l *loop) dueNames() (due []string) {
 	entries := l.current.Load().Names
 	for _, name := range l.config.Names {
@@ -108,8 +108,9 @@ func (l *loop) order(ctx context.Context, name string) {
 	before := l.current.Load()
 	request := orderRequest{name: name, accountKey: before.Account.Key}
 
-	// An order that identifies the certificate it replaces can be exempt from rate limits. CAs sometimes reject such
-	// orders, for example if the account has changed, so omit the certificate on every other attempt.
+	// An order that identifies the certificate it replaces can be exempt from rate limits. However, CAs sometimes
+	// reject such orders, for example if the account has changed. After a failure, alternate between orders with and
+	// without the old certificate.
 	if before.Names[name].Failures%2 == 0 {
 		request.replaces = before.leaf(name)
 	}
@@ -189,8 +190,8 @@ func (l *loop) askForAdvice(ctx context.Context) {
 	}
 }
 
-// call runs work in a new goroutine, then passes its error to record on the loop's goroutine. A panic is converted to
-// an error so that a response from the CA can't crash the gateway.
+// call runs the work function in a new goroutine. The loop's goroutine then calls the record function with the
+// resulting error. A panic is converted to an error so that a response from the CA can't crash the gateway.
 func (l *loop) call(ctx context.Context, name string, timeout time.Duration, work func(context.Context) error, record func(error)) {
 	l.calls++
 	l.plans[name].isBusy = true

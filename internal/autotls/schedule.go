@@ -10,7 +10,7 @@ const (
 	mergeInterval    = time.Minute
 	storeOutageGrace = time.Minute // how long to wait for the store before ordering without it
 
-	orderHold     = 2 * time.Minute // also how long a crash during an order blocks other gateways
+	orderHold     = 2 * time.Minute // lifetime of a claim; if its gateway crashes, the others wait this long
 	successHold   = time.Hour       // prevents a renewal loop if a clock is wrong or the CA always advises renewal
 	maxHold       = 24 * time.Hour  // upper limit for the Retry-After of a 429
 	plausibleTime = 25 * time.Hour  // times further in the future must come from a bad clock
@@ -36,8 +36,9 @@ type plan struct {
 
 	skippedPause time.Time // PausedUntil value that was skipped on startup or reload
 
-	// The hold and pause set by this gateway's last order. Gateways whose clocks differ by days ignore each other's
-	// times, so without these they would take turns ordering with no delay.
+	// The hold and pause set by this gateway's last order. They're kept locally because another gateway can overwrite
+	// the shared values. If two gateways' clocks differed by days, each would ignore the other's values, and they would
+	// take turns ordering with no delay.
 	ownHold, ownPause time.Time
 }
 
@@ -108,7 +109,8 @@ func (p *plan) recordAdvice(given advice, err error) {
 	}
 	p.askAt = time.Now().Add(min(max(pause, minPause), maxPause))
 
-	// Repeatedly picking a random time from the same window would bias renewal toward its start.
+	// If the window hasn't changed, keep the renewal time that was already picked. Picking a new random time on every
+	// request would bias renewal toward the start of the window.
 	isSameWindow := given.start.Equal(p.advice.start) && given.end.Equal(p.advice.end)
 	if err == nil && !isSameWindow {
 		p.advice = given

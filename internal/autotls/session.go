@@ -82,7 +82,10 @@ var reservedDomains = []string{"example.com", "example.net", "example.org", "exa
 
 // checkDestination returns an error if a request must not be sent. The default CA is public, so a test that forgot to
 // set GATEWAY_ACME_URL would register an account there and use up the machine's rate limits. Go tests are therefore
-// restricted to loopback. Copied examples and tests of the compiled binary are recognized by their reserved domains.
+// restricted to loopback.
+//
+// Reserved names like example.com are also never sent to Let's Encrypt. That rule catches tests of the compiled binary
+// and configurations copied from an example.
 func checkDestination(to *url.URL, names []string, isTest bool) error {
 	host := strings.ToLower(to.Hostname())
 	isLocal := host == "localhost" || net.ParseIP(host).IsLoopback()

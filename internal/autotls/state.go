@@ -30,7 +30,7 @@ type account struct {
 type entry struct {
 	PEM      string    `json:"pem,omitempty"` // the chain and the private key
 	Expires  time.Time `json:"expires,omitzero"`
-	Obtained time.Time `json:"obtained,omitzero"` // identifies the newer certificate; some CAs round NotBefore
+	Obtained time.Time `json:"obtained,omitzero"` // decides which certificate is newer, since some CAs round NotBefore
 	Changed  time.Time `json:"changed,omitzero"`
 
 	IsOrdering bool      `json:"ordering,omitempty"`
@@ -70,8 +70,8 @@ func (s state) set(name string, e entry) {
 	s.Names[name] = e
 }
 
-// unusedTime is how long an entry with no valid certificate must go unchanged to be considered unused. A gateway
-// configured with the name updates such an entry at least once a day.
+// unusedTime is how long an entry with no valid certificate must go unchanged to be considered unused. If any gateway
+// still used the name, its retries would update the entry at least once a day.
 const unusedTime = 7 * 24 * time.Hour
 
 // forgetUnused deletes entries for names that no gateway appears to use anymore. Names in own are always kept.

@@ -7,8 +7,9 @@ import (
 	"github.com/google/uuid"
 )
 
-// acceptProject is a placeholder project that records accepted losses. Each is stored as a signed-key revocation, a
-// format that 0.6.0 can read. The key id identifies the receipt.
+// acceptProject is a placeholder project that records which lost changes an operator has accepted. Each acceptance is
+// stored as the revocation of a signed key, because 0.6.0 can read that format. The key id identifies the lost change's
+// receipt.
 var acceptProject = uuid.Max
 
 const acceptPrefix = "lost-change-"

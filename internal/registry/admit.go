@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/transport/shares"
 )
 
-// maxWaitingKeys limits how many requests may wait for a read because their key is unknown.
+// maxWaitingKeys limits how many requests with an unknown API key may wait for the next registry read.
 var maxWaitingKeys = shares.ForUnknownKeys(clientconn.PublicLimit())
 
 // ErrNotAKey is returned by Verify for credentials that the registry doesn't handle, such as signed keys.
@@ -24,11 +24,12 @@ var errNoRegistry = &auth.Refusal{Reason: "this key was issued by a registry, an
 
 // Verify authenticates an issued or adopted key. Any error is ErrNotAKey or an *auth.Refusal. r may be nil.
 //
-// It blocks only for an unknown key in the issued format, since another gateway may have just issued it. Adopted keys
-// have no recognizable format, so waiting for them would delay every platform token.
+// If a key is unknown but looks like an issued key, Verify waits for the next registry read, since another gateway may
+// have just issued it. It doesn't wait in any other case. Adopted keys have no recognizable format, so waiting for
+// newly adopted ones would also delay every request with a platform token.
 //
-// The policy tracks revocations too, but Verify reports them because an old key may be evicted before the caller checks
-// the policy.
+// Verify reports revocations even though the policy tracks them too. A revoked key can be evicted from memory before
+// the caller checks the policy, which would then no longer list it as revoked.
 func (r *Registry) Verify(credential []byte) (p auth.Principal, revoked bool, err error) {
 	return r.VerifyOrDefer(credential, true)
 }
@@ -67,9 +68,12 @@ func (r *Registry) awaitKey(key []byte, mayWait bool) (*Key, error) {
 	return found, nil
 }
 
-// mayHaveMissed reports whether the credential could have been adopted during the current read outage. If so, its
-// worker may have acquired a lock through another gateway and would abandon it on a 401. If the registry has no adopted
-// keys, invalid credentials still get a 401. r may be nil.
+// mayHaveMissed reports whether the credential could have been adopted since this gateway lost access to the registry.
+// r may be nil.
+//
+// Such a credential must not get a 401. Its worker may hold a lock acquired through another gateway, and a 401 would
+// make it abandon the lock. A registry with no adopted keys is assumed to have gained none, so in that case invalid
+// credentials still get a 401.
 func (r *Registry) mayHaveMissed(credential []byte) bool {
 	if r == nil || issuedkey.FormOf(credential) != issuedkey.Adoptable {
 		return false
@@ -104,12 +108,13 @@ func accept(found *Key) (auth.Principal, error) {
 	return p, nil
 }
 
-// Temporary refusals for credentials that may be valid. A lease renewal that gets one is retried for a while.
+// Temporary refusals for credentials that may be valid. Clients retry a lease renewal for a while if it gets one of these.
 var (
 	errMayBeNew  = notYet("the key is unknown, and the gateway can't check now whether it's new")
 	errNeverRead = notYet("the gateway hasn't been able to read the registry since it started")
 
-	// ErrMayBeAdopted is like errMayBeNew, but the credential could also be a platform token or meant for the upstream API.
+	// ErrMayBeAdopted is like errMayBeNew, but for a credential that may be a newly adopted key. Such a credential
+	// could also be a platform token, or be meant for the upstream API.
 	ErrMayBeAdopted error = notYet(errMayBeNew.Reason)
 )
 

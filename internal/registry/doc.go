@@ -10,9 +10,10 @@
 //     the meantime. Otherwise it starts over. No transaction is held during validation, so a slow gateway can't block
 //     others.
 //   - If the last change that the gateway read is missing or different, the database was restored from a backup. The
-//     gateway reloads everything and logs what was lost. Three cases are treated as an outage instead: an empty table,
-//     which occurs partway through a restore; a table whose first change differs; and a server that can't commit, which
-//     may be a former primary.
+//     gateway reloads everything and logs what was lost.
+//   - Three cases look like a restore but are treated as an outage. An empty table means that a restore may still be
+//     running. A different first change means that this is another registry. A server that can't commit may be a former
+//     primary.
 //   - While the database is unavailable, the last known state stays in effect indefinitely.
 //
 // The rest of the gateway sees registered projects through [Registry.Policy].
@@ -20,18 +21,20 @@
 // # Adopted keys
 //
 // A key created elsewhere is registered by its hash and stored like an issued key. It authenticates as its project
-// until it's revoked or expires, and an import must not revive it. Gateways therefore never evict adopted keys, and the
-// API can't move one to another project or extend its expiry. A credential is looked up among the adopted keys only if
-// it can't be a signed or issued key.
+// until it's revoked or expires, and importing it again must not revive it. Gateways therefore never evict adopted keys
+// from memory, and the API can't move one to another project or extend its expiry. A credential is looked up among the
+// adopted keys only if it can't be a signed or issued key.
 //
 // # Receipts
 //
-// A registry that has lost changes looks the same as one that never had them, so each change leaves a [Receipt] outside
-// the registry, in a single row managed by package lists. Once a second, and before responding to a write, a gateway
-// adds the receipt for its last change and looks up the other receipts in its registry. It drops those it finds,
-// because its own receipt covers them. The rest are reported as a problem until the change turns up or
-// [Registry.Accept] acknowledges the loss. A gateway also keeps in memory the receipts that its state no longer covers,
-// in case the row is lost too.
+// A registry that has lost changes looks the same as one that never had them. To make a loss detectable, each change
+// leaves a [Receipt] outside the registry, in a single row managed by the lists package.
+//
+// Once a second, and before responding to a write, a gateway adds the receipt for its last change. It then looks up the
+// other receipts' changes in its registry. If it finds a change, it drops that receipt, because its own receipt covers
+// all earlier changes. If it doesn't, it reports a problem until the change turns up or [Registry.Accept] acknowledges
+// the loss. In case the row is lost too, a gateway also keeps in memory the receipts for changes that it once saw but
+// no longer has.
 //
 // A write waits up to a second for its receipt to be stored. After that, the gateway responds and retries in the
 // background. Only the latest 1,000 receipts for lost changes are kept, but Status still reports the loss of older
@@ -40,16 +43,19 @@
 // A call that returned 503 may still have stored its change. If that change is later lost, it can be reported as a lost
 // confirmed change.
 //
-// A receipt numbered beyond the server's last change suggests that the database has moved, so the gateway reconnects.
+// If a receipt has a higher number than the table's last change, the database may have moved to another server, so the
+// gateway reconnects.
 //
 // # Searches
 //
 // The change history and the plans for a bill are read from the table over separate connections, which may reach a
-// different server. Each search therefore requires its server to have the follower's last change. If it doesn't, the
-// search borrows the follower's connection.
+// different database server than the follower's. Each search therefore checks that its server has the follower's last
+// change. If it doesn't, the search borrows the follower's connection.
 //
 // # Rejected designs
 //
-// Reconnecting every few seconds sent healthy gateways back to a former primary. Enforcing lost revocations from memory
-// makes gateways disagree, so a holder can lose its lock when it switches gateways.
+// Reconnecting every few seconds sent healthy gateways back to a former primary.
+//
+// Gateways could keep enforcing the revocations that a restore lost, but only some gateways would remember them. A
+// worker could then acquire a lock through one gateway and lose it when another refuses its key.
 package registry

@@ -16,8 +16,8 @@ const (
 	// unknownKeyPause is the minimum interval between reads triggered by unknown keys, which anyone can send.
 	unknownKeyPause = 100 * time.Millisecond
 
-	// stalledRead is how long a read may run before it's reported as a problem. The read's own timeout may exceed the
-	// ten seconds within which a revocation must take effect.
+	// stalledRead is how long a read may run before it's reported as a problem. Waiting for the read to time out could
+	// take too long, because a revocation must take effect within ten seconds.
 	stalledRead = 5 * time.Second
 
 	// startWait is how long a gateway waits for the initial load before it starts serving anyway.
@@ -85,7 +85,7 @@ func (r *Registry) follow(ctx context.Context) {
 			r.recordRead(current.err)
 		}
 
-		// Reviews are slow with a large policy file, so don't run one for every call in a burst.
+		// r.review is slow with a large policy file, so throttle it when a burst of API calls triggers many reads.
 		if time.Since(reviewed) >= followInterval/2 {
 			r.review()
 			reviewed = started
@@ -153,7 +153,8 @@ func (f *follower) await(ctx context.Context, ask chan<- struct{}, timeout time.
 	return f.next.Load().await(ctx, ask, timeout)
 }
 
-// await requests a round that hasn't started yet and returns its result. If ask is nil, it just waits.
+// await waits for the round, which must not have started yet, and returns its result. It first signals the ask channel
+// to request the round, unless ask is nil.
 func (next *round) await(ctx context.Context, ask chan<- struct{}, timeout time.Duration) error {
 	select {
 	case ask <- struct{}{}:

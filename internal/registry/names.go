@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// nameIndex maps normalized names to projects. Registered projects share a name only if 0.6.0 registered them.
+// nameIndex maps normalized names to projects. Registered names are normally unique, but 0.6.0 allowed duplicates.
 type nameIndex map[string][]uuid.UUID
 
 func (n nameIndex) add(name string, id uuid.UUID) {

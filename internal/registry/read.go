@@ -21,7 +21,8 @@ var (
 	errEmpty    = errors.New("its table is empty, as it is during a restore; if it's meant to be empty, restart the gateway")
 )
 
-// read brings the state up to date. Only one goroutine may call it, so it reads the state without the mutex.
+// read brings the state up to date. Only one goroutine may call it. No other goroutine modifies the state, so this one
+// needs the mutex only for writing.
 func (r *Registry) read(ctx context.Context) error {
 	if err := r.readChanges(ctx); err != nil {
 		return err

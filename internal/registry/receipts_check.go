@@ -8,10 +8,10 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// verdict is the result of checking receipts against a state. The receipt for the state's last change must be kept, so
-// it appears in neither list.
+// verdict is the result of checking receipts against a state. Covered receipts can be dropped, and missing ones
+// indicate lost changes. The receipt for the state's last change is in neither list, because it must be kept.
 type verdict struct {
-	of   *state           // state that was checked; only compared with the current state
+	of   *state           // state that was checked; used only to detect that it has been replaced
 	last changes.Position // the state's last change at the time of the check
 
 	covered []Receipt // changes that precede last, or whose loss was accepted
@@ -30,8 +30,8 @@ func (r *Registry) check(ctx context.Context, receipts []Receipt) (v verdict, er
 		return v, nil
 	}
 
-	// The state holds only the latest changes, so query the table. The result is valid only if the table still contains
-	// the state's last change.
+	// The in-memory state doesn't remember past changes, so look them up in the table. Look up the state's last change
+	// too. If that is gone, the table no longer matches the state and the result can't be trusted.
 	numbers := []int64{last.Number}
 	for _, receipt := range open {
 		numbers = append(numbers, receipt.Number)
@@ -55,8 +55,8 @@ func (r *Registry) check(ctx context.Context, receipts []Receipt) (v verdict, er
 	return v, nil
 }
 
-// catchUpTo tries to read up to the highest-numbered receipt. If the server is behind that receipt, the database may
-// have moved, so it reconnects.
+// catchUpTo tries to read changes up to the highest-numbered receipt. If the table ends before that number, the
+// database may have moved to another server, so catchUpTo reconnects and tries again.
 func (r *Registry) catchUpTo(ctx context.Context, receipts []Receipt) error {
 	isBehind := func() bool {
 		v, open := r.classify(receipts)

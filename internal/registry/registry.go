@@ -37,7 +37,7 @@ type Registry struct {
 
 	readingSince time.Time // start of the in-flight read; zero between reads
 	lastWrite    lastWrite
-	remembered   []Receipt // changes that this gateway confirmed or read but the state may lack
+	remembered   []Receipt // changes that this gateway wrote or read, which the current state may lack
 	missing      []Receipt // changes missing from the registry, newest first; copy-on-write
 
 	first changes.Position // first change, which identifies this registry; used only by the reading goroutine
@@ -73,8 +73,9 @@ func (r *Registry) IsManager(project uuid.UUID) bool {
 	return slices.Contains(r.config.Managers, project)
 }
 
-// Reserve prevents the API from registering projects that an app's guard trusts. Projects listed in a route get the
-// same protection.
+// Reserve prevents the API from registering the given projects. It's for projects that a guard in an embedding app
+// trusts, since registering one would let a manager issue keys for it. Projects listed in a route get the same
+// protection automatically.
 func (r *Registry) Reserve(projects []uuid.UUID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// lastForSearch catches up and returns the last change, which a server must have in order to serve a search.
+// lastForSearch catches up and returns the last change. A search uses a database server only if it has this change.
 func (r *Registry) lastForSearch(ctx context.Context) (changes.Position, error) {
 	if err := r.CatchUp(ctx); err != nil {
 		return changes.Position{}, err
@@ -20,8 +20,9 @@ func (r *Registry) lastForSearch(ctx context.Context) (changes.Position, error) 
 
 // search returns the changes selected by q, up to q.Needs. q.Limit must be set.
 //
-// Only the follower verifies its server. A search connection may reach a former primary, which may lack recent changes
-// or hold unconfirmed ones, so search returns only changes that the follower has also seen.
+// Unlike the follower, a search doesn't verify which database server it's connected to. It may reach a former primary,
+// which can lack recent changes or hold unconfirmed ones. It therefore returns only changes that the follower has also
+// seen.
 func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Duration) ([]decodedChange, error) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -30,7 +31,7 @@ func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Dur
 	if errors.Is(err, changes.ErrMissingChange) {
 		r.storage.Reconnect(changes.Searchers)
 	}
-	if err != nil && limited.Err() == nil && r.follower != nil { // retrying after a timeout would stall the follower
+	if err != nil && limited.Err() == nil && r.follower != nil { // a search that timed out would stall the follower too
 		found, err = r.searchAsFollower(limited, q)
 	}
 	if err != nil {
@@ -50,7 +51,8 @@ func (r *Registry) searchAsFollower(ctx context.Context, q changes.Query) ([]dec
 		return nil, errSlowRead
 	}
 
-	// Canceling the read would close the connection, and its replacement might reach the former primary.
+	// Ignore the caller's cancellation. Canceling the read would close the follower's connection, and a new connection
+	// might reach a former primary.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), r.config.Timeout)
 	defer cancel()
 

@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// probeInterval gives a gateway time to switch servers within the ten seconds allowed for a revocation to take effect.
+// probeInterval is how often to check whether the database has moved. A revocation must take effect within ten seconds,
+// and this interval leaves time to reconnect and read it.
 const probeInterval = 5 * time.Second
 
 var errOtherRegistry = errors.New("its database now has another registry, whose first change differs; " +
@@ -47,13 +48,14 @@ func (r *Registry) loadFirst(ctx context.Context) error {
 	return nil
 }
 
-// confirmRestore reports whether the registry was really restored, after a read failed to find the state's last change.
-// It returns an error if the server can't commit, is empty or holds a different registry. Only the reading goroutine
-// may call it.
+// confirmRestore is called when a read doesn't find the state's last change. It reports whether the cause really is a
+// restore from a backup. It returns an error if the database server can't commit, is empty or holds a different
+// registry. Only the reading goroutine may call it.
 func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err error) {
 	r.storage.Reconnect(changes.Readers)
 
-	// A former primary has an older state too, but no standby confirms its commits.
+	// A former primary also lacks recent changes, so it looks like a restored database. Setting Commits tells them
+	// apart: a former primary can't commit, because it has no standby left to confirm its writes.
 	has, err := r.positions(ctx, changes.Query{Numbers: []int64{1, r.state.last.Number}, Follows: true, Commits: true})
 	switch {
 	case err != nil:
@@ -68,8 +70,9 @@ func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err err
 	return true, nil
 }
 
-// probe looks for a newer server until ctx is done; see [ReceiptsConfig.Probes]. It uses a separate connection, because
-// reconnecting the follower speculatively could land it on a former primary.
+// probe periodically checks whether the database has moved to another server, until ctx is done. See
+// [ReceiptsConfig.Probes]. It uses its own connection, because reconnecting the follower just to check could move it to
+// a former primary.
 func (r *Registry) probe(ctx context.Context) {
 	for wait.Sleep(ctx, probeInterval) {
 		if r.hasNewerServer(ctx) {
@@ -78,7 +81,8 @@ func (r *Registry) probe(ctx context.Context) {
 	}
 }
 
-// hasNewerServer reports whether a new connection reaches a server that can commit and has a change that the follower can't see.
+// hasNewerServer reports whether the follower is stuck on an outdated database server. It opens a new connection and
+// looks for a change that the follower can't see. The server that has this change must also be able to commit.
 func (r *Registry) hasNewerServer(ctx context.Context) bool {
 	next := r.Status().Change + 1
 	hasNext := func(commits bool) bool {
@@ -93,8 +97,9 @@ func (r *Registry) hasNewerServer(ctx context.Context) bool {
 	return hasNext(true)
 }
 
-// reconnectLagging is called when the writer and the follower disagree about the last change, which means that they're
-// on different servers. It reconnects whichever is behind and returns the error to report to the client.
+// reconnectLagging is called when the writer and the follower disagree about the last change. That means they're
+// connected to different database servers. It reconnects whichever is behind and returns the error to report to the
+// client.
 func (r *Registry) reconnectLagging(appendErr error) error {
 	if errors.Is(appendErr, changes.ErrOlder) {
 		r.storage.Reconnect(changes.Writer)

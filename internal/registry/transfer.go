@@ -109,8 +109,8 @@ func (i *importer) add(id uuid.UUID) error {
 	return nil
 }
 
-// addRevocations revokes every id that the policy file revokes, or returns an error. For a malformed item, that
-// includes both the literal text and the id that was probably intended, since a key could have either.
+// addRevocations revokes every key id that the policy file revokes, or returns an error. If a revoked_keys item is
+// malformed, both its literal text and the id that was probably intended are revoked. Either could be a real key's id.
 func (i *importer) addRevocations(id uuid.UUID, existing *project) error {
 	inFile := i.file.file.Project(id)
 	if inFile.HidesRevokedIDs() {

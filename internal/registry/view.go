@@ -43,8 +43,9 @@ func (r *Registry) fileView() *fileView {
 	return view
 }
 
-// isEnoughFor reports whether a project can be admitted based on the policy file alone. An entry with only allowed_ips
-// doesn't qualify: it usually belongs to a registered project, since the registry can't store allowlists.
+// isEnoughFor reports whether the policy file alone is enough to admit a project's requests. An entry with only
+// allowed_ips isn't enough. Such a project is usually defined in the registry and is in the file only because the
+// registry can't store allowlists.
 func (v *fileView) isEnoughFor(id uuid.UUID) bool {
 	entry := v.file.Project(id)
 	return v.named().privileged[id] || (entry.Listed() && !entry.HasOnlyAllowedIPs)

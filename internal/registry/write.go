@@ -17,8 +17,8 @@ const (
 	// minWriteWait is the minimum time that a write keeps trying when it contends with other writes.
 	minWriteWait = 10 * time.Second
 
-	// failedWriteAge is how long a failed write is reported as a problem. The report has to expire because only another
-	// write could show that the cause is gone.
+	// failedWriteAge is how long a failed write is reported as a problem. Only a successful write can show that the
+	// cause is gone, and the next write may be a long way off, so the problem also clears with time.
 	failedWriteAge = time.Minute
 )
 
@@ -52,15 +52,17 @@ func (d *draft) putKey(k Key) {
 	d.changes = append(d.changes, changes.Change{Project: k.Project, KeyID: k.ID, State: k.encode()})
 }
 
-// write commits the changes that decide adds to a draft, calling decide again whenever another gateway writes first. If
-// the error comes from decide or matches [changes.ErrNotApplied], nothing was stored. After any other error, the
+// write calls the decide function to fill a draft with changes, and then commits them. If another gateway writes first,
+// it starts over.
+//
+// If the error comes from decide or matches [changes.ErrNotApplied], nothing was stored. After any other error, the
 // outcome is unknown.
 func (r *Registry) write(ctx context.Context, author Author, decide func(*draft) error) error {
 	if err := r.writeSerially(ctx, author, decide); err != nil {
 		return err
 	}
 
-	// The change is valid without its receipt, so a failing receipt store only delays the call.
+	// Wait briefly for the receipt to be stored. Ignore any error, because the change is valid without a receipt.
 	if r.receiptKeeper != nil {
 		_ = r.receiptKeeper.await(ctx, receiptWait)
 	}
@@ -91,7 +93,7 @@ func (r *Registry) writeSerially(ctx context.Context, author Author, decide func
 		if err := r.CatchUp(ctx); err != nil {
 			return notApplied(err)
 		}
-		if r.lastChange() == last { // another attempt would fail in the same way
+		if r.lastChange() == last { // the follower found nothing new, so a retry would fail too
 			err = r.reconnectLagging(err)
 			r.recordWrite(err)
 			return err
@@ -147,7 +149,8 @@ func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draf
 	final := d.changes[len(d.changes)-1]
 	r.remember(Receipt{Number: final.Number, Stamp: final.Stamp, Time: final.Time}, before)
 
-	// The change is committed even if this read fails. This gateway then learns of it later, as the others do.
+	// Ignore a failed read, because the change is already committed. This gateway will pick it up on a later read, as
+	// the other gateways do.
 	_ = r.CatchUp(ctx)
 	return last, nil
 }

@@ -1,5 +1,5 @@
 // Package changes defines the interface between the registry and its database: a single append-only table of changes.
-// It's separate from package registry so that stores don't have to link the policy and credential code.
+// It's separate from the registry package so that stores don't have to link the policy and credential code.
 package changes
 
 import (
@@ -45,17 +45,18 @@ type Query struct {
 	// combined with Latest.
 	Needs Position
 
-	// Follows marks a read that keeps a gateway up to date. It never waits for the other reads, which may be slow.
+	// Follows is set for the reads that keep a gateway up to date. They never wait for other reads, which may be slow.
 	Follows bool
 
-	// Probes marks a read that looks for a newer server. It uses a dedicated connection because probes reconnect often.
+	// Probes is set for the reads that check whether the database has moved to another server. They reconnect often, so
+	// they use a dedicated connection.
 	Probes bool
 
 	// Numbers selects changes by number. The results are unordered. It can be combined only with Follows, Probes and Commits.
 	Numbers []int64
 
-	// Commits makes the read fail unless the server is able to confirm an Append, which rules out a former primary. The
-	// read waits for any in-flight Append.
+	// If Commits is set, the read fails unless the database server could commit an Append. This detects a former
+	// primary, which can still serve reads after a failover. The read waits for any in-flight Append.
 	Commits bool
 }
 
@@ -64,13 +65,14 @@ type Connections int
 
 // Connection groups, by purpose.
 const (
-	Readers   Connections = iota // reads with Query.Follows; also includes Searchers
+	Readers   Connections = iota // reads with Query.Follows, plus the Searchers group
 	Searchers                    // reads with neither Query.Follows nor Query.Probes
 	Prober                       // reads with Query.Probes
 	Writer                       // calls to Append
 )
 
-// ErrMissingChange is returned by a read if the server doesn't have [Query.Needs]. No changes were visited.
+// ErrMissingChange is returned by a read if the table doesn't contain the change in [Query.Needs]. In that case, the
+// visit function was never called.
 var ErrMissingChange = errors.New("its server is missing the last change; if that is a former primary, stop it")
 
 // Errors returned by [Storage.Append]. After any other error, the changes may or may not have been stored.
@@ -101,11 +103,12 @@ type Storage interface {
 	// [Query.Commits] is set.
 	Read(ctx context.Context, q Query, visit func(Change) error) error
 
-	// Append atomically adds changes, whose numbers continue from last. last must be the table's last change, or the
-	// zero Position if the table is empty. Otherwise Append returns the error from [CheckLast].
+	// Append atomically adds changes to the table. The last parameter must be the table's last change, or the zero
+	// Position if the table is empty. Otherwise Append returns the error from [CheckLast]. The new changes' numbers
+	// must continue from last.
 	//
-	// On success, the whole table up to the last change is as durable as a lease. This holds even if there was nothing
-	// to add, because the caller may be retrying a call whose outcome was unknown.
+	// On success, every change in the table is stored as durably as a lease. This holds even if there was nothing to
+	// add. The caller may be retrying a call that stored its changes but never confirmed that they were durable.
 	Append(ctx context.Context, last Position, changes []Change) error
 
 	// Reconnect makes later calls use new connections, in case the database has moved. It doesn't block.
