@@ -9,7 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// A report warns if its time range begins or ends with nothing but errors for at least onlyErrorsFor.
+// onlyErrorsFor is a warning threshold. A report warns if its time range begins or ends with nothing but errors for at
+// least this long.
 const onlyErrorsFor = 10 * time.Minute
 
 // successes tracks when forwarded requests succeeded. In log files, this is the only clue to the gateways' audit setting.
