@@ -9,8 +9,9 @@ import (
 
 const resetHeader = "X-Ratelimit-Reset"
 
-// yearInSeconds is larger than any quota period and smaller than any Unix time that a gateway sends. It therefore
-// distinguishes durations from timestamps, even if rate_limit_reset has changed since the request was counted.
+// yearInSeconds is the threshold for telling whether an X-RateLimit-Reset value is a duration or a Unix time. Every
+// quota period is smaller, and every timestamp is larger. The rate_limit_reset setting can't answer that question,
+// because it may have changed since the header was written.
 const yearInSeconds = 366 * 24 * 60 * 60
 
 // DropDistantReset removes the gateway's X-RateLimit-Reset from a 503 or 413 response if the reset is over a minute
@@ -20,8 +21,8 @@ func DropDistantReset(from *fasthttp.ResponseHeader, status int) {
 	DropDistantResetInCopy(from, from, status)
 }
 
-// DropDistantResetInCopy is like DropDistantReset, but operates on a copy of the gateway's headers in which the
-// application may have replaced the value. own holds the originals.
+// DropDistantResetInCopy is like DropDistantReset, but its first argument is a copy of the gateway's headers, in which
+// the application may have replaced X-RateLimit-Reset. The second argument holds the gateway's original headers.
 func DropDistantResetInCopy(from, own *fasthttp.ResponseHeader, status int) {
 	if status != fasthttp.StatusServiceUnavailable && status != fasthttp.StatusRequestEntityTooLarge {
 		return

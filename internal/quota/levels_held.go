@@ -9,9 +9,12 @@ import (
 	"github.com/project-locks/gateway/internal/quota/creditbucket"
 )
 
-// heldLevels tracks what one request holds in the gateway's local levels. On admission, Limiter.hold runs before the
-// store counts the request, and take adds the request to the local counters. When the request ends, settle runs before
-// the store's settlement and release runs after it.
+// heldLevels tracks the permits and bucket credits that one request holds in the gateway's memory. Its lifecycle is:
+//
+//  1. Limiter.hold creates it before the store counts the request.
+//  2. The take method adds the request to the local counters.
+//  3. When the request ends, the settle method runs before the reservation is settled in the store.
+//  4. The release method runs after that settlement.
 type heldLevels struct {
 	limiter    *Limiter
 	project    uuid.UUID
@@ -28,8 +31,9 @@ type heldLevel struct {
 	estimate int64
 }
 
-// hold adds a request's cost to l.estimates. This must happen before the store replies, because a concurrent request's
-// refusal may be processed first.
+// hold creates a request's heldLevels and adds its estimated cost to l.estimates. Call it before the store call. The
+// store may refuse a concurrent request because of this one, and that refusal may be handled first. Its Retry-After
+// depends on the estimate.
 func (l *Limiter) hold(project uuid.UUID, all limits) *heldLevels {
 	h := &heldLevels{limiter: l, project: project}
 	for i := range all {
@@ -45,9 +49,9 @@ func (l *Limiter) hold(project uuid.UUID, all limits) *heldLevels {
 	return h
 }
 
-// take adds the request to all of its local levels, or returns the level that refuses it. If decides is true, the local
-// counts are authoritative and take copies them to the limits. Otherwise only a concurrency limit can refuse the
-// request.
+// take adds the request to all of its local levels, or returns the level that refuses it. The decides flag means that
+// the local counts are authoritative, in which case they are also copied to the limits. Without the flag, only a
+// concurrency limit can refuse the request.
 func (h *heldLevels) take(all limits, decides bool) (refusedBy *limit) {
 	c := &h.limiter.levels
 	c.mu.Lock()
@@ -94,8 +98,8 @@ func (h *heldLevels) settle(credits int64, keepsPermits bool) {
 	}
 }
 
-// release clears the state that goes stale once the store has settled: the request's cost estimates, and the cached
-// refusals for any level it returned capacity to.
+// release cleans up after the request has been settled in the store. It removes the request's cost estimates. If the
+// request gave a permit or credits back to a level, it also invalidates that level's cached refusal.
 func (h *heldLevels) release(credits int64, keepsPermits bool) {
 	for i := range h.levels {
 		level := &h.levels[i]

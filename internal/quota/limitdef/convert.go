@@ -25,9 +25,9 @@ func (c *Costs) Add(cost int64) {
 	c.Highest = max(c.Highest, cost)
 }
 
-// Most converts value from the period and unit of the given limit to those of the wanted limit, and returns the most
-// usage that it allows. Requests are converted to credits at the highest cost, and credits to requests at the lowest.
-// Most returns Unlimited if the two limits are unrelated.
+// Most returns the most usage that one limit (given, set to value) allows, expressed in the period and unit of another
+// limit (wanted). It converts requests to credits at the highest cost, and credits to requests at the lowest cost. It
+// returns Unlimited if the two limits are unrelated.
 func (c Costs) Most(wanted, given string, value int64) int64 {
 	to := Of(wanted)
 	from := Of(given)
@@ -37,7 +37,7 @@ func (c Costs) Most(wanted, given string, value int64) int64 {
 		return value
 	case value == Unlimited, !isConvertible(to), !isConvertible(from), hasNoCost:
 		return Unlimited
-	case from.Unit != to.Unit && (from.IsBucket() || to.IsBucket()): // a full bucket admits any cost and charges the actual one
+	case from.Unit != to.Unit && (from.IsBucket() || to.IsBucket()): // route costs give no bound: a full bucket admits a request of any cost
 		return Unlimited
 	case from.IsBucket():
 		return value + int64(float64(value)*float64(to.Period)/float64(from.Period)) // a full bucket plus its refill
@@ -52,8 +52,9 @@ func (c Costs) Most(wanted, given string, value int64) int64 {
 
 func isConvertible(l Limit) bool { return l.IsForAPI() && l.Period > 0 && !l.OnRoute }
 
-// overlapping returns how many windows of length other can overlap a window of length one, when both are aligned to
-// midnight. For example, the 10-minute window starting at 00:10 overlaps two 15-minute windows.
+// overlapping takes two window lengths and returns how many windows of the second length can overlap a single window of
+// the first. All windows are aligned to midnight. For example, the 10-minute window starting at 00:10 overlaps two
+// 15-minute windows.
 func overlapping(one, other time.Duration) int64 {
 	latestStart := other - greatestCommonDivisor(one, other) // measured from the start of the other window
 	return int64((latestStart + one + other - 1) / other)

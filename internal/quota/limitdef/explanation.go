@@ -7,8 +7,8 @@ import (
 
 // This file defines the strings in a policy.Explanation that other code depends on.
 
-// UnlimitedWord is the Value of a limit that isn't set anywhere. Users can also write it as shorthand for a limit's
-// maximum, in which case Value is that number.
+// UnlimitedWord is the value that a policy.Explanation shows for a limit that isn't set anywhere. Users can also write
+// the word in a policy, as shorthand for a limit's maximum. The explanation then shows that number instead.
 const UnlimitedWord = "unlimited"
 
 // SourceProject is the Source of a limit set in the project's own entry.

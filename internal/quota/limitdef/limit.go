@@ -14,7 +14,7 @@ type Limit struct {
 	Unit    Unit
 	Period  time.Duration // 0 if the limit has no period
 	Kind    Kind
-	OnRoute bool // true if the limit is set for a route or group, in a plan or the default
+	OnRoute bool // true if a plan or the policy's default section sets the limit for a route or group
 }
 
 // Owner specifies whose requests share a counter.
@@ -153,7 +153,8 @@ func (l Limit) Highest() int64 {
 	return MaxPerMinute
 }
 
-// IsLiftedBy reports whether number is the limit's maximum, which serves only to remove an inherited limit.
+// IsLiftedBy reports whether setting the limit to number effectively removes it. A policy removes an inherited limit by
+// setting it to its maximum.
 func (l Limit) IsLiftedBy(number int64) bool { return number == l.Highest() }
 
 // IsForAPI reports whether the limit counts a project's API requests or their credits.

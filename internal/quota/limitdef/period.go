@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Durations that package time doesn't define.
+// Durations that the time package doesn't define.
 const (
 	Day   = 24 * time.Hour
 	Month = 31 * Day // the longest month

@@ -104,9 +104,9 @@ func (d *deployment) endAll(end func(*gateway)) {
 	d.gateways = nil
 }
 
-// serve sends a few requests over the given duration. The last step always sends one to each gateway. Charges are
-// generated independently of requests, because a response may begin long after its request, resulting in a write that
-// contains only credits.
+// serve sends a few requests over the given duration, ending with one to each gateway. It generates charges
+// independently of requests in order to test writes that contain only credits. Those occur when a response begins long
+// after its request.
 func (d *deployment) serve(length time.Duration) {
 	const steps = 4
 	for step := range steps {

@@ -60,12 +60,12 @@ func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 	}
 }
 
-// earlierDay is a day with usage, earlier in the month that ends during the test.
+// earlierDay is a day on which the test records usage. It's early in the month whose end the test simulates.
 var earlierDay = time.Date(2000, time.February, 9, 0, 0, 0, 0, time.UTC)
 
 func (d *deployment) runEvents(first int) {
-	// The bubble's clock, and usage counting, start on January 1, 2000. The events happen around the end of a month:
-	// February 29 for billing day 31, or March 1 for calendar months.
+	// The synctest clock starts on January 1, 2000, and so does usage counting. The events happen around the end of a
+	// billing month: February 29 for billing day 31, or March 1 for calendar months.
 	monthEnd := time.Date(2000, time.February, 29+d.random.IntN(2), 0, 0, 0, 0, time.UTC)
 	for _, until := range []time.Time{earlierDay, monthEnd.Add(-d.upTo(10 * time.Minute))} {
 		d.startAll()

@@ -26,7 +26,7 @@ type LogServer struct {
 const (
 	customers    = 12
 	maxLag       = 11 * time.Second // two ticks, assuming no latency
-	recoveryTime = 30 * time.Second // also covers retrying lost writes, a scan, and direct reads
+	recoveryTime = 30 * time.Second // long enough to also retry lost writes, scan, and read balances directly
 )
 
 var followingEvents = []struct {
@@ -140,8 +140,8 @@ func (f *following) checkLogSuffices() {
 	}
 }
 
-// compare checks the followers' balances against a fresh scan. It uses NearLimits, which doesn't trigger a read. All
-// quotas are 1, so the result covers every value in every balance.
+// compare checks the followers' balances against a fresh scan. It gets the balances from NearLimits, which doesn't
+// trigger a store read. Every quota is 1, so any usage at all is near its limit and shows up in the result.
 func (f *following) compare(when string, followers []*gateway) {
 	fresh := f.startOld()
 	defer fresh.stop()

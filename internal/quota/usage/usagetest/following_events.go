@@ -19,14 +19,16 @@ func (f *following) someEarlierDay() time.Time {
 	return f.midnight.AddDate(0, 0, -[]int{2, 10, 20, 29, 30}[f.random.IntN(5)])
 }
 
-// store writes some usage as a writer that then crashes, so the write is never retried if it's lost.
+// store writes some usage directly to the storage. As with a gateway that crashes after writing, nothing retries the
+// write if it's lost.
 func (f *following) store(in usage.Storage, at time.Time) {
 	e := Requests(f.someProject(), 1+f.random.Int64N(100))
 	e.Credits = f.random.Int64N(3)
 	AddAll(f.t, in, usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(at), Finest: usage.Day, Entries: []usage.Entry{e}, IsLogged: true})
 }
 
-// serve sends a few requests to each gateway. Most projects get none, so that no later write hides a missed one.
+// serve sends a few requests to each gateway. Most projects get none, because a new write would correct a project's
+// balance and hide that a gateway missed an earlier write.
 func (f *following) serve(length time.Duration) {
 	const steps = 3
 	for range steps {

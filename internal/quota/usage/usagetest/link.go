@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// outside runs functions outside of a synctest bubble, so that code in the bubble can use real servers. The bubble's
-// clock stands still during such a call.
+// outside is a helper that runs functions outside of a synctest bubble, so that code in the bubble can use real
+// servers. The bubble's clock stands still during such a call.
 type outside struct {
 	mu    sync.Mutex
 	calls chan func()
@@ -42,7 +42,7 @@ func (o *outside) run(call func()) {
 var errCut = errors.New("the link to the store is cut")
 
 // link is a gateway's connection to a server, with fault injection. It implements usage.Storage and the parts of
-// lists.Storage that package usage needs.
+// lists.Storage that the usage package needs.
 type link struct {
 	lists.Storage
 
