@@ -12,13 +12,14 @@ import (
 // transactionID identifies a transaction on the server. It's 0 if the transaction isn't known.
 type transactionID = uint32
 
-// blockers distinguishes the two reasons why a project's row can't be locked: contention between gateways, and a
-// long-running session.
+// blockers distinguishes the two reasons why a project's row can't be locked:
 //
-// Gateways take turns locking a row, and each holds it for about one round trip, so a gateway gets the lock if it waits
-// long enough for the most distant one. Any other session, such as a transaction that someone left open, may hold a row
-// for hours, and waiting for it would only delay other projects. A transaction that holds a row for longer than
-// longestTurn is therefore treated as a long-running session for every project it blocks.
+//   - Another gateway holds it. Gateways hold a row for only about one round trip, so waiting pays off, provided that
+//     the wait is long enough for the most distant gateway.
+//   - A long-running session holds it, such as a transaction that someone left open. That may last for hours, so
+//     waiting would only delay other projects.
+//
+// Once a transaction has held a row for longestTurn, it's treated as a long-running session for every project it blocks.
 type blockers struct {
 	longestTurn time.Duration
 	firstSeen   lru.Cache[transactionID, time.Time] // when each transaction was first seen holding a row
@@ -52,7 +53,7 @@ func (b *blockers) note(project uuid.UUID, id transactionID, now time.Time) {
 // noteSession records that a project is blocked by something other than normal contention between gateways.
 func (b *blockers) noteSession(project uuid.UUID) { b.projects.Add(project, blocker{isSession: true}) }
 
-// of returns what last blocked a project.
+// of returns the most recent blocker recorded for a project.
 func (b *blockers) of(project uuid.UUID) blocker {
 	found, _ := b.projects.Get(project)
 	return found
@@ -68,7 +69,7 @@ func (s *pgStore) noteBlockers(b *batch) {
 
 		if id, ok := b.skipped[call.Charge.Project]; ok {
 			s.blockers.note(call.Charge.Project, id, now)
-		} else { // the project's row was free, so the blocker isn't a gateway: gateways lock that row first
+		} else { // a gateway would have locked the project's row first, but that row was free
 			s.blockers.noteSession(call.Charge.Project)
 		}
 	}

@@ -18,8 +18,8 @@ var (
 const selectEncoding = "SELECT current_setting('server_encoding')"
 
 // encodingWarnings returns a warning if the database encoding isn't UTF8. The gateway stores strings without
-// conversion, so they look fine until a dump converts them. texts describes the affected data, and move is a command
-// that copies it without conversion.
+// conversion, so they look fine until a database dump converts and garbles them. The texts argument describes the
+// affected data. The move argument is the command to suggest for copying that data safely.
 func encodingWarnings(encoding, texts, move string) []string {
 	if encoding == "UTF8" {
 		return nil
@@ -38,7 +38,7 @@ func (h *historyTables) UsageRisks(ctx context.Context) ([]string, error) {
 	return encodingWarnings(encoding, "the ids of users and keys", "gateway store copy"), nil
 }
 
-// noteEncoding queues a statement that records the database encoding for Warnings.
+// noteEncoding queues a statement that reads the database encoding and saves it for the Warnings method.
 func (r *registryTable) noteEncoding(b *pgx.Batch) {
 	b.Queue(selectEncoding).QueryRow(func(row pgx.Row) error {
 		var encoding string

@@ -16,9 +16,9 @@ import (
 const selectPage = `SELECT ` + leaseColumns + ` FROM gateway_locks.leases
 	WHERE project = $1 AND key >= $2 AND key < $2 || chr(127) AND key > $3 ORDER BY key LIMIT $4`
 
-// list returns a page of the locks that a project holds. It reads at most one page of rows, so its cost doesn't depend
-// on the number of expired leases. It runs after the transaction that counted the request, so a large page doesn't keep
-// the project locked.
+// list returns a page of the locks that a project holds. It reads at most command.Limit rows, counting expired ones, so
+// a backlog of expired leases can't slow it down. It runs outside the transaction that counted the request, so the
+// project's row isn't locked while a large page is read.
 func (s *pgStore) list(ctx context.Context, project uuid.UUID, command lockcore.Command, now time.Time) (*store.Page, error) {
 	page := &store.Page{}
 	read := 0

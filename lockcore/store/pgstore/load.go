@@ -11,8 +11,10 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// withClock is a statement prefix that reads the clock once and defines now and cutoff. $1 overrides the clock in tests
-// and is otherwise null. cutoff is now minus the interval $2; rows that expired by the cutoff no longer matter.
+// withClock is a statement prefix that reads the clock once and defines two columns:
+//
+//   - "now" is the current time. Tests override it with $1, which is otherwise null.
+//   - "cutoff" is that time minus the interval $2. Rows that expired by the cutoff no longer matter.
 const withClock = `WITH clock AS MATERIALIZED (
 	SELECT now, now - $2::interval AS cutoff FROM coalesce($1::timestamptz, clock_timestamp()) now) `
 

@@ -55,8 +55,8 @@ const (
 	exportFences = `SELECT id, last_fencing_token FROM gateway_locks.projects WHERE last_fencing_token > 0`
 )
 
-// Export implements store.Copier. It reads the fencing counters last, so that they cover every exported lease even if a
-// gateway is running.
+// Export implements store.Copier. It reads the fencing counters after the leases. That way, no exported lease has a
+// higher fencing token than its project's counter, even if a gateway is still granting locks.
 func (s *pgStore) Export(ctx context.Context) (store.Snapshot, error) {
 	snapshot := store.NewSnapshot()
 	var b pgx.Batch

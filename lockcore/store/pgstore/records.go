@@ -21,7 +21,7 @@ type scope struct {
 	days     columns // project, caller
 	windows  columns // project, seconds, id
 
-	hasWindow map[windowID]bool // rows already added to windows
+	hasWindow map[windowID]bool // set of the rows in the windows field, used to skip duplicates
 }
 
 func (s *scope) addProject(id uuid.UUID) {
@@ -63,7 +63,7 @@ type records struct {
 	callers  table[callerID, ratelimit.Window]
 	days     table[callerID, dayRow]
 	windows  table[windowID, windowRow]
-	isFull   bool      // the disk was full recently, so new callers get no row in days or windows
+	isFull   bool      // the disk was full recently, so don't add callers to the days or windows table
 	released []string  // notifications to send
 	more     pgx.Batch // extra statements to run before the commit
 }
@@ -92,8 +92,9 @@ func newRecords() *records {
 	}
 }
 
-// decide applies the rules to one request and updates the in-memory records. If skipsLines is set, requests other than
-// waiters see an empty wait queue, so a release neither reserves the lock nor modifies the stored queue.
+// decide applies the rules to one request and updates the in-memory records. The skipsLines flag saves disk space by
+// hiding the wait queue from all requests except waiters' polls. A release then leaves the stored queue unchanged and
+// doesn't reserve the lock for the next waiter.
 func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skipsLines bool) (waitline.Outcome, error) {
 	p := r.projects[charge.Project]
 	if p == nil {
@@ -148,9 +149,9 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	return o, nil
 }
 
-// updateLease stores the new state of a lock that a command read and records whether a request is waiting for it. The
-// release of an awaited lease is announced even if the lock has no wait queue, because older gateways don't maintain
-// queues.
+// updateLease stores a lock's state after a command, including whether a request is waiting for the lock. If one is,
+// the lock's release is announced even if its wait queue is empty. The waiter may be on an older gateway, which doesn't
+// use the queues.
 func (r *records) updateLease(lock store.LockID, after lockcore.Lease, command lockcore.Command, result lockcore.Result) {
 	before := r.leases.get(lock)
 	stillAwaited := before.awaited && before.FencingToken == after.FencingToken

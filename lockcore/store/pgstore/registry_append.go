@@ -18,8 +18,9 @@ import (
 const configureAppend = `SELECT set_config('synchronous_commit', 'on', true), set_config('client_min_messages', 'warning', true),
 	set_config('idle_in_transaction_session_timeout', $1, true)`
 
-// lockRegistry serializes appends. The primary key isn't enough, because a restore creates it last. Locking a row also
-// counts as a write, so the commit waits for the disk and the standby even if nothing is appended.
+// lockRegistry serializes appends. The primary key can't be relied on to reject conflicting appends, because it's
+// missing while a backup is being restored. Locking a row also counts as a write, so the commit waits for the disk and
+// the standby even if nothing is appended.
 const lockRegistry = `SELECT FROM gateway_registry.migrations WHERE version = 1 FOR UPDATE`
 
 const selectLastChange = `SELECT number, stamp FROM gateway_registry.changes ORDER BY number DESC LIMIT 1`
@@ -64,9 +65,10 @@ func (r *registryTable) Append(ctx context.Context, last changes.Position, added
 	return fmt.Errorf("%w: %w", changes.ErrNotApplied, err)
 }
 
-// lockAt begins a transaction and takes the lock. It returns changes.ErrBehind unless last is the latest change in the
-// table. Locking and reading are separate statements, because a statement's snapshot is taken before it waits for a
-// lock.
+// lockAt begins a transaction and locks the registry. It returns changes.ErrBehind unless last is the latest change in the table.
+//
+// Locking and reading must be separate statements. A single statement would take its snapshot before waiting for the
+// lock, so it would miss changes committed during the wait.
 func (r *registryTable) lockAt(ctx context.Context, conn *pgx.Conn, last changes.Position, idle time.Duration) error {
 	var b pgx.Batch
 	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")

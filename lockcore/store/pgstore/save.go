@@ -23,9 +23,9 @@ func (r *records) save(b *pgx.Batch) {
 	b.QueuedQueries = append(b.QueuedQueries, r.more.QueuedQueries...)
 }
 
-// upsertProjects updates existing rows. It uses INSERT with ON CONFLICT because that always looks rows up by primary
-// key, unlike an UPDATE with a join. unnest is cheaper in the select list than in FROM, where the server materializes
-// each column first.
+// upsertProjects updates rows that already exist. It's written as INSERT with ON CONFLICT because that always looks
+// rows up by primary key, whereas an UPDATE with a join might not. The unnest calls are in the select list because they
+// cost more in FROM, where PostgreSQL materializes each column first.
 const upsertProjects = `INSERT INTO gateway_locks.projects (id, last_fencing_token, leases, counted_after,
 		locks_window, locks_count, locks_reserve, requests_window, requests_count, requests_callers)
 	SELECT unnest($1::uuid[]), unnest($2::bigint[]), unnest($3::bigint[]), unnest($4::timestamptz[]),
@@ -37,9 +37,9 @@ const upsertProjects = `INSERT INTO gateway_locks.projects (id, last_fencing_tok
 
 // saveProjects queues the statement that writes every locked project's row, even if it is unchanged.
 //
-// A request that changes nothing may still have read a lease that hasn't reached a standby, and it must not report a
-// lease that a failover could lose. PostgreSQL waits for the standby only when committing a transaction that wrote
-// something. Writing the rows forces that wait, after which the standby has all earlier commits too.
+// The write forces the commit to wait for the standby, which PostgreSQL doesn't do for a transaction that wrote
+// nothing. Even a read-only request needs that wait: it may have read a lease that isn't replicated yet, and it must
+// not report a lease that a failover could lose. Once the standby has this commit, it has all earlier ones too.
 func (r *records) saveProjects(b *pgx.Batch) {
 	var rows columns
 	for id, p := range r.projects {

@@ -16,9 +16,9 @@ import (
 // connectSteps is roughly the maximum number of round trips needed to connect with TLS and a password.
 const connectSteps = 10
 
-// limitEachStep makes a connection attempt time out per response rather than as a whole. A dead address is skipped just
-// as quickly, while a distant one gets the time it needs. forLast is the timeout for the last remaining address, and
-// usual is the timeout for the others.
+// limitEachStep applies a timeout to each step of a connection attempt instead of to the whole attempt. That way, a
+// dead address is skipped quickly, but a distant one has time to complete all the steps. The forLast timeout applies to
+// the last remaining address, and the usual timeout applies to the others.
 func limitEachStep(c *pgconn.Config, usual, forLast time.Duration) {
 	c.ConnectTimeout = connectSteps * forLast
 	addresses := watchLookups(c)
@@ -73,7 +73,7 @@ func (c *dialedConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// NetConn returns the underlying connection, for use by package socket.
+// NetConn returns the underlying connection, for use by the socket package.
 func (c *dialedConn) NetConn() net.Conn { return c.Conn }
 
 func (c *dialedConn) hasTimedOut() bool {

@@ -66,8 +66,8 @@ func readSteps(files fs.FS, topic string) (steps []step) {
 	return steps
 }
 
-// Check returns an error wrapping ErrNewerSchema if version, the database's latest migration, is newer than this
-// program supports.
+// Check returns an error wrapping ErrNewerSchema if the database's schema is too new for this program. The version
+// argument is the number of the last migration applied to the database.
 func (s Schema) Check(version int) error {
 	if version > len(s.migrations) {
 		return fmt.Errorf("schema %s has version %d, but this gateway supports up to %d: %w", s.name, version, len(s.migrations), ErrNewerSchema)
