@@ -25,7 +25,8 @@ default:
 #     caller_requests_per_day: 20000 # so that one user can't exhaust the project's daily or monthly quota
 #     requests_per_month: 5000000 # in UTC; see also requests_per_day
 #     credits_per_month: 50000 # for routes with a cost; see also credits_per_day
-#     used_up_status: 402    # for a spent daily or monthly quota; with the default 429, many clients wait for days
+#     used_up_status: 402    # sent when a daily or monthly quota is used up;
+#                            # with the default, 429, many clients wait for days to retry
 #     when_usage_unavailable: refuse # 503 while daily and monthly usage can't be counted; default: allow
 
 routes:
@@ -43,4 +44,5 @@ projects:
     revoked_keys:            # IDs (jti) of keys that no longer work
       - key_2026_01
   0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22:
-    suspended: fully         # 403 for all its requests; partly: only for locks, WebSockets, event streams and routes with roles
+    suspended: fully         # all its requests get 403;
+                             # "partly" refuses only locks, WebSockets, event streams and routes with roles

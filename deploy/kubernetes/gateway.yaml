@@ -15,7 +15,7 @@ spec:
       annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
     spec:
       automountServiceAccountToken: false
-      # Otherwise Kubernetes injects GATEWAY_* variables for the Service below, which look like settings.
+      # Service links would inject GATEWAY_* variables that the gateway could mistake for settings.
       enableServiceLinks: false
       # Longer than GATEWAY_SHUTDOWN_DELAY and GATEWAY_SHUTDOWN_TIMEOUT combined.
       terminationGracePeriodSeconds: 45
@@ -53,13 +53,13 @@ spec:
             - {name: GATEWAY_SHUTDOWN_TIMEOUT, value: 30s} # longer than your slowest request
             - {name: GOMEMLIMIT, value: 900MiB} # about 90% of the limit below
             - {name: TMPDIR, value: /tmp} # the image's /data is read-only here
-          # A new pod has to reach its store once, so a wrong URL or password stops a rollout.
+          # This probe passes only once the pod has reached its store, so a wrong URL or password halts the rollout.
           startupProbe:
             httpGet: {path: /readyz, port: admin}
             periodSeconds: 3
             timeoutSeconds: 3 # longer than GATEWAY_STORE_TIMEOUT
             failureThreshold: 100
-          # /healthz ignores the store: restarting the gateway wouldn't bring it back.
+          # /healthz doesn't check the store, because restarting the gateway wouldn't fix a store outage.
           livenessProbe:
             httpGet: {path: /healthz, port: admin}
             periodSeconds: 10

@@ -3,7 +3,8 @@
 error_format: nested # the error format that OpenAI's SDKs expect
 
 routes:
-  # A pattern covers only its own method and path, so deny the rest. The wrapper ignores method overrides in the body.
+  # Deny everything except the POST route below. api_ignores_method_field is safe here because the wrapper ignores
+  # method overrides in the request body.
   /: {auth: deny, api_ignores_method_field: true}
   POST /v1/chat/completions:
     auth: required

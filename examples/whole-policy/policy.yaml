@@ -57,17 +57,18 @@ routes:
   /internal:
     auth: {roles: [service_role], projects: [0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22], permissions: [internal]}
 
-# Your identity provider, keyed by the exact "iss" claim of its tokens. The gateway finds its public keys through OIDC
-# discovery; if the provider doesn't support that, add jwks_url or jwks_file. If your API signs tokens with the
-# gateway's secret instead, delete this section and include these claims: role (set to authenticated), project_id, sub,
-# exp and permissions.
+# Your identity provider, keyed by the exact "iss" claim of its tokens. The gateway finds the provider's public keys
+# through OIDC discovery. If the provider doesn't support that, add jwks_url or jwks_file.
+#
+# If your API signs its own tokens with the gateway's secret, delete this section. Those tokens must include these
+# claims: role (set to authenticated), project_id, sub, exp and permissions.
 issuers:
   https://login.example.test:
     audience: api
     project_claim: customer_id # the claim holding the user's project UUID; users must not be able to edit it
     permissions: [read, write] # without this, users have none
 
-# A project's keys and users share its limits. A plan overrides default, and a project's entry overrides both.
+# A project's keys and users share its limits. A plan overrides these defaults, and a project's entry overrides both.
 default:
   used_up_status: 402
   requests_per_minute: 60

@@ -1,5 +1,5 @@
-# Lets anyone who reaches the API server read the cluster's public keys, because the gateway sends no credential.
-# If the cluster refuses anonymous requests, leave this out and use jwks_file: see docs/issuers.md.
+# Allows anonymous access to the cluster's public keys, because the gateway fetches them without a credential. If the
+# cluster refuses anonymous requests, leave this file out and use jwks_file: see docs/issuers.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
