@@ -13,7 +13,8 @@ const (
 	// clockPeriod is how long an estimate is kept before a less precise one may replace it.
 	clockPeriod = 10 * time.Second
 
-	// maxRoundTrip bounds an estimate's error so that one slow call can't trigger the clock skew alert.
+	// maxRoundTrip is the slowest store call that is used to estimate the clock offset. A slower call could give an
+	// estimate inaccurate enough to trigger the clock skew alert.
 	maxRoundTrip = 500 * time.Millisecond
 )
 
@@ -38,8 +39,8 @@ func newClock(metrics promauto.Factory) *clock {
 	return c
 }
 
-// observe updates the estimate; at is the store's timestamp for the decision. If two calls race, it doesn't matter
-// which wins, since both are recent.
+// observe updates the estimate from one store call. The last argument is the time that the store reported for its
+// decision. If two updates race, it doesn't matter which wins, since both are recent.
 func (c *clock) observe(sent time.Time, took time.Duration, at time.Time) {
 	if took > maxRoundTrip {
 		return

@@ -16,7 +16,8 @@ func NewHistory(a *auditlog.Archive) prometheus.Collector {
 	})
 }
 
-// historyReach implements Describe itself. With prometheus.CollectorFunc, registering it would read the history.
+// historyReach is the collector returned by NewHistoryReach. It has its own Describe method so that registering it
+// doesn't read the audit history. prometheus.CollectorFunc would, because its Describe calls Collect.
 type historyReach struct {
 	meter *auditlog.ReachMeter
 	desc  *prometheus.Desc

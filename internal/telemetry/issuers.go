@@ -34,6 +34,7 @@ func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
 		}
 		to <- prometheus.MustNewConstMetric(allFailing, prometheus.GaugeValue, float64(failing))
 	})
-	// List the descriptors explicitly. They can't be discovered by collecting if the policy has no issuers yet.
+	// List the descriptors explicitly. CollectorFunc derives them from the metrics it collects, so it would miss the
+	// per-issuer ones if the policy has no issuers yet.
 	return &sharedCollector{Collector: collect, descriptions: []*prometheus.Desc{keys, fetches, failures, successful, lastSuccess, allFailing}}
 }

@@ -49,7 +49,7 @@ func newTopProjects(desc *prometheus.Desc, age time.Duration) *TopProjects {
 
 // Set records the value of a project. name may be empty.
 func (t *TopProjects) Set(project uuid.UUID, name string, value float64) {
-	if t == nil { // nil in an Admission without metrics
+	if t == nil { // the caller has metrics disabled
 		return
 	}
 

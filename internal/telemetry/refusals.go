@@ -20,9 +20,9 @@ const (
 // Refusals counts over-quota requests by project. To bound cardinality, only the projects with the most refusals get
 // their own label; the rest share the label "other".
 //
-// An unlabeled project displaces the lowest-ranked labeled one after a minute in which it had about twice as many
-// refusals. Its earlier counts stay in "other", so no series ever decreases. A series that disappears and later returns
-// starts from zero, as it would after a restart.
+// The ranking is updated once a minute. To get its own label, a project needs about twice the refusal rate of the
+// lowest-ranked labeled project, which it then replaces. The new project's earlier refusals stay under "other", so no
+// series ever decreases. A series that disappears and later returns starts from zero, as it would after a restart.
 type Refusals struct {
 	*prometheus.CounterVec
 
@@ -61,7 +61,7 @@ func NewRefusals(now func() time.Time) *Refusals {
 
 // Count counts a refusal. name may be empty.
 func (r *Refusals) Count(project uuid.UUID, name string) {
-	if r == nil { // nil in an Admission without metrics
+	if r == nil { // the caller has metrics disabled
 		return
 	}
 
@@ -101,7 +101,7 @@ func (r *Refusals) rank() {
 		r.DeleteLabelValues(r.top[least].label)
 		delete(r.top, least)
 		r.promote(project, c.name)
-		r.top[project].recent = 2 * c.recent // a count that is halved each minute converges to twice the rate
+		r.top[project].recent = 2 * c.recent // match the other decaying counts, which settle at twice the per-minute rate
 	}
 	clear(r.candidates)
 }
@@ -133,8 +133,8 @@ func projectLabel(project uuid.UUID, name string, taken func(label string) bool)
 	return project.String()
 }
 
-// NewCallerRefusals returns a counter of requests that exceeded a per-caller limit. These are separate from Refusals
-// because the project still has quota, so the operator needs no alert.
+// NewCallerRefusals returns a counter of requests that exceeded a per-caller limit. They are kept out of the Refusals
+// metric so that they don't alert the operator: the project itself still has quota.
 func NewCallerRefusals(count func() int64) prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "gateway_caller_refusals_total",

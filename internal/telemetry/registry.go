@@ -13,7 +13,7 @@ import (
 // durationBuckets are in seconds and range from the latency of an in-memory store to beyond any store timeout.
 var durationBuckets = []float64{.0005, .001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10, 30}
 
-// forwardBuckets extend higher because an export or a language model can take minutes to respond.
+// forwardBuckets adds larger buckets to durationBuckets, because a data export or a language model can take minutes to respond.
 var forwardBuckets = slices.Concat(durationBuckets, []float64{60, 120, 300, 600})
 
 // NewBuild returns a constant metric labeled with the program's version.
@@ -34,8 +34,8 @@ func NewRegistry() *prometheus.Registry {
 	return registry
 }
 
-// Handler serves the metrics from process and any additional gatherers. If a metric can't be collected, it logs the
-// error and serves the rest.
+// Handler serves the metrics from the process registry and any additional gatherers. If a metric can't be collected, it
+// logs the error and serves the rest.
 func Handler(log *slog.Logger, process *prometheus.Registry, more ...prometheus.Gatherer) http.Handler {
 	return promhttp.HandlerFor(append(prometheus.Gatherers{process}, more...), promhttp.HandlerOpts{
 		ErrorLog:      slog.NewLogLogger(log.Handler(), slog.LevelError),
@@ -44,7 +44,7 @@ func Handler(log *slog.Logger, process *prometheus.Registry, more ...prometheus.
 	})
 }
 
-// Share adds metrics to another registry until remove is called.
+// Share registers metrics with another registry. It returns a function that unregisters them.
 func Share(metrics prometheus.Collector, with prometheus.Registerer) (remove func(), err error) {
 	described := make(chan *prometheus.Desc)
 	go func() {

@@ -67,7 +67,8 @@ func NewRequests(expected ...RequestLabels) *Requests {
 
 // AttachRoutes stores routes in r for RoutesOf to retrieve. Call it before the first request.
 //
-// Both are functions because methods would become public API: the public telemetry package exports Requests.
+// AttachRoutes and RoutesOf are deliberately not methods. The public telemetry package exports the Requests type, so
+// its methods are public API.
 func AttachRoutes(r *Requests, routes *Routes) { r.routes = routes }
 
 // RoutesOf returns the per-route metrics attached to r, or nil.

@@ -25,7 +25,7 @@ type result struct {
 }
 
 type resultSeries struct {
-	labels   []string // label values of total
+	labels   []string // the counter's label values
 	total    prometheus.Counter
 	duration prometheus.Observer // nil unless the result is timed
 }
@@ -68,13 +68,14 @@ func (b *breakdown) labelOf(name string) string {
 	return other
 }
 
-// setLabels replaces the set of labeled names. It deletes the series of names that lost their label; the rest keep their counts.
+// setLabels replaces the set of routes or instances that have their own label. It deletes the series of those that are
+// no longer in the set. All other series keep their counts.
 func (b *breakdown) setLabels(labels map[string]string) {
 	b.labels = labels
 
 	for r, s := range b.series {
 		switch label := s.labels[0]; {
-		case label == other: // drop only the cache entry: the name may now have its own label, or be gone for good
+		case label == other: // keep the shared series, but drop the cache entry: the name may have been labeled or removed
 			delete(b.series, r)
 		case label != b.labelOf(r.name):
 			b.total.DeleteLabelValues(s.labels...)

@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry/metric"
 )
 
-// maxUsageShares limits the number of series. It's high so that projects that have exhausted their quota don't crowd
-// out those that have just reached 80%.
+// maxUsageShares limits the number of gateway_project_usage_ratio series. The highest ratios are exported first. With a
+// low limit, projects that have exhausted their quota would crowd out those that have just reached 80%.
 const maxUsageShares = 1000
 
 type usageMetrics struct {
@@ -18,7 +18,8 @@ type usageMetrics struct {
 	ratio *prometheus.Desc
 }
 
-// NewUsage returns collectors for usage writes and for projects nearing a daily or monthly quota. name may return "".
+// NewUsage returns collectors for usage writes and for projects nearing a daily or monthly quota. The name function
+// returns a project's name, or "" if it has none.
 func NewUsage(m *usage.Meter, name func(uuid.UUID) string) []prometheus.Collector {
 	const help = "Fraction of a project's daily or monthly quota used across all gateways, by project name or id. " +
 		"If it has both request and credit quotas, the higher fraction is reported. Exported only at 0.8 or above."
@@ -49,7 +50,8 @@ func (u usageMetrics) Collect(to chan<- prometheus.Metric) {
 			period = usage.Day
 		}
 
-		// A period can have two limits but only one series. Keep the first, which has the higher ratio.
+		// A project can have both a request quota and a credit quota for a period, but they share one series. Keep the
+		// first, which has the higher ratio.
 		if sent[series{s.Project, period}] || len(sent) == maxUsageShares {
 			continue
 		}

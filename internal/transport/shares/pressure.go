@@ -5,7 +5,7 @@ import "net/netip"
 // Space holds a connection limit and the number of busy connections. The zero value means no limit.
 type Space struct{ Size, Used int }
 
-// unreserved returns the limit minus the sixteenth that is reserved for lock requests.
+// unreserved returns 15/16 of the limit. The remaining connections are reserved for lock requests.
 func (s Space) unreserved() int { return s.Size * 15 / 16 }
 
 // isCrowded reports whether more than three quarters of the connections are busy, the cutoff for queuing forwarded requests.
@@ -14,16 +14,16 @@ func (s Space) isCrowded() bool { return s.Used > s.Size*3/4 }
 // Pressure describes how many of the listener's connections are busy. The gateway uses it to ensure that lock holders
 // can renew their leases no matter how the upstream API behaves.
 //
-// Each kind of waiting request has its own limit, but together those exceed the listener's. A request therefore checks
-// the pressure before starting anything that may take long. The counts include the request itself, so concurrent
-// arrivals can't slip past a threshold.
+// Each kind of waiting request has its own limit, but those limits add up to more connections than the listener has. A
+// request therefore also checks the pressure before starting anything slow. It is counted before it checks, so
+// concurrent requests can't all slip under the same threshold.
 type Pressure struct {
 	Listener Space
-	Address  Space      // Client's share of the listener
-	Client   netip.Addr // zero if the peer is exempt from the per-client limit
+	Address  Space      // the part of the listener available to this client address
+	Client   netip.Addr // the client address; zero if the peer is exempt from the per-client limit
 
-	// Subscriber is the real client when an exempt peer, such as a trusted proxy, requests a subscription. It's zero
-	// for other requests or if the client is unknown.
+	// Subscriber is the address of the real client behind a trusted proxy or other exempt peer. It's set only for
+	// subscriptions (WebSockets and event streams), and only if that address is known.
 	Subscriber netip.Addr
 }
 

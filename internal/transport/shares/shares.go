@@ -1,17 +1,20 @@
-// Package shares divides a limited number of slots among clients so that no client can take them all. It also divides
-// connections among locks, subscriptions and upstreams: rule.go defines the guarantees and [Tally] enforces them.
-// waits.go defines the limits for all other waiting requests.
+// Package shares implements fair sharing of limited resources.
+//
+// The [Shares] type divides slots among clients so that no client can take them all. The [Tally] type divides
+// connections among lock requests, subscriptions and upstreams, following the rules in rule.go. The limits for all
+// other waiting requests are in waits.go.
 package shares
 
 // Shares tracks the slots each client holds. A client gets another slot only while it holds fewer than three times the
-// number of free slots, so a lone client can take three quarters of the total. Shares isn't safe for concurrent use.
+// number of free slots. For example, with 100 slots, a lone client stops at 75 because only 25 are then free. Shares
+// isn't safe for concurrent use.
 type Shares[Client comparable] struct {
 	Limit   int            // number of slots
 	Used    int            // number of slots in use
 	Clients map[Client]int // number of slots that each client uses
 }
 
-// New returns Shares with limit free slots.
+// New returns a Shares with the given number of slots, all free.
 func New[Client comparable](limit int) Shares[Client] {
 	return Shares[Client]{Limit: limit, Clients: map[Client]int{}}
 }

@@ -88,8 +88,8 @@ func (e *Entry) Subscribe(to Upstream, p Pressure) Verdict {
 	return e.ask(subscribing, true, to, p)
 }
 
-// IsCounted reports whether the request is in the tally, which it is from Enter until it leaves or is rejected. A
-// rejection by Subscribe doesn't remove it.
+// IsCounted reports whether the request is in the tally. Enter adds the request, and Leave removes it. A rejection also
+// removes it, unless the rejection came from Subscribe.
 func (e *Entry) IsCounted() bool { return e.group != nil }
 
 // Leave stops counting the request. It does nothing for one that isn't counted, such as the zero Entry.
@@ -105,7 +105,7 @@ func (e *Entry) Leave() {
 
 func (e *Entry) isSubscription() bool { return e.group == &e.tally.subscriptions }
 
-// ask counts the request as if it had taken the next step, then calls decide.
+// ask counts the request as if it had already taken the next step, then returns the verdict on that step.
 func (e *Entry) ask(next step, isSubscription bool, to Upstream, p Pressure) Verdict {
 	t := e.tally
 	t.mu.Lock()
@@ -158,7 +158,7 @@ func (e *Entry) counts(to Upstream, p Pressure) (all [Limits]counts) {
 		}
 	}
 
-	if e.isSubscription() { // include queued ones, to reject an excess subscription on arrival, before it uses quota
+	if e.isSubscription() { // count queued subscriptions too, so an excess one is rejected on arrival, before it uses quota
 		all[Descriptors].own = e.group.all
 	}
 	return all

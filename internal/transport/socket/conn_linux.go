@@ -52,7 +52,8 @@ func (c *Conn) NetConn() net.Conn { return c.Conn }
 // SyscallConn implements syscall.Conn.
 func (c *Conn) SyscallConn() (syscall.RawConn, error) { return &c.raw, nil }
 
-// rawConn provides raw access to the socket. Unlike package net's syscall.RawConn, it respects postponed deadlines.
+// rawConn provides raw access to the socket. Unlike the net package's implementation of syscall.RawConn, it respects
+// postponed deadlines.
 type rawConn struct {
 	syscall.RawConn
 	c *Conn
@@ -79,7 +80,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 	return n, c.wrap("write", err)
 }
 
-// wrap wraps err the way package net would.
+// wrap wraps err in a *net.OpError, as the net package would.
 func (c *Conn) wrap(op string, err error) error {
 	if e, ok := errors.AsType[*net.OpError](err); ok {
 		e.Op = op // replaces "raw-read" or "raw-write"
@@ -91,9 +92,11 @@ func (c *Conn) wrap(op string, err error) error {
 	return err
 }
 
-// SendAndWait writes a request and waits for a response to arrive. If quiet is true, it first checks that the peer
-// hasn't closed the connection or sent any data; if the peer has, it returns ErrNotQuiet without sending. If any bytes
-// were written, it notifies observer before waiting.
+// SendAndWait writes a request and waits for a response to arrive. If any bytes were written, it notifies the observer
+// before waiting.
+//
+// If quiet is true, it first checks whether the peer has closed the connection or sent any data. In either case, it
+// returns ErrNotQuiet without sending.
 func (c *Conn) SendAndWait(request []byte, quiet bool, observer SendObserver) (int, error) {
 	s := &c.sendState
 	*s = sendState{request: request, quiet: quiet, observer: observer}
@@ -116,8 +119,9 @@ type sendState struct {
 	err      error // error from the quiet check or the write
 }
 
-// trySend is SendAndWait's poller callback and reports whether the wait is over. The first call, made once the runtime
-// is watching the socket, sends the request. The second is made when the response arrives.
+// trySend is the callback that SendAndWait passes to the runtime's network poller. It reports whether the wait is over.
+// The poller calls it once when it starts watching the socket, and that call sends the request. The poller calls it
+// again when the response arrives.
 func (c *Conn) trySend(fd uintptr) bool {
 	s := &c.sendState
 	if s.hasTried {
@@ -214,7 +218,7 @@ func (d *direction) try(fd uintptr) bool {
 	}
 }
 
-// wait calls attempt whenever the socket is ready, until it returns true or the deadline has passed.
+// wait calls the attempt function whenever the socket is ready. It stops when that function returns true or the deadline passes.
 func (d *direction) wait(attempt func(fd uintptr) bool) error {
 	err := d.whenReady(attempt)
 	for errors.Is(err, os.ErrDeadlineExceeded) && d.rearm() {
@@ -223,7 +227,8 @@ func (d *direction) wait(attempt func(fd uintptr) bool) error {
 	return err
 }
 
-// setDeadline records the caller's deadline. It updates the socket only if the socket's deadline is unset or later.
+// setDeadline records the caller's deadline. It applies the deadline to the socket only if the socket has none yet or
+// the new one is earlier.
 func (d *direction) setDeadline(t time.Time) error {
 	d.deadlines.Lock()
 	defer d.deadlines.Unlock()
@@ -231,14 +236,15 @@ func (d *direction) setDeadline(t time.Time) error {
 	d.wanted = t
 	isPostponed := !d.armed.IsZero() && !t.Before(d.armed)
 	if t.IsZero() || isPostponed {
-		return nil // if the armed deadline passes, rearm will apply this one
+		return nil // d.rearm applies the change if the socket's current deadline fires
 	}
 
 	d.armed = t
 	return d.arm(t)
 }
 
-// rearm applies the caller's deadline to the socket after the armed one has passed. It reports whether any time remains.
+// rearm is called when the socket's deadline fires. If the caller has since postponed or cleared its deadline, rearm
+// applies that change to the socket. It reports whether any time remains.
 func (d *direction) rearm() bool {
 	d.deadlines.Lock()
 	defer d.deadlines.Unlock()

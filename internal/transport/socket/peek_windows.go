@@ -25,7 +25,8 @@ const (
 
 // peekSocket uses WSAPoll because recv with MSG_PEEK would block on Go's Windows sockets.
 func peekSocket(fd uintptr) state {
-	// A failed call, for example when memory is low, reports no events. It's no reason to drop the connection.
+	// Ignore errors from WSAPoll, such as running out of memory, which are no reason to drop the connection. A failed
+	// call reports no events, so the connection is treated as still open.
 	file := pollFD{socket: fd, wanted: pollData}
 	_, _, _ = wsaPoll.Call(uintptr(unsafe.Pointer(&file)), 1, 0) //nolint:gosec // Call keeps the pointer valid
 

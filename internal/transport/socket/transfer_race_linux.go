@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// transfer receives or sends p through package syscall, which tells the race detector that a write happens before the
-// read at the other end.
+// transfer receives or sends p. Race builds use syscall.Read and syscall.Write, which tell the race detector that a
+// write happens before the matching read at the other end.
 func transfer(call, fd uintptr, p []byte) (n int, errno syscall.Errno) {
 	do := syscall.Read
 	if call == unix.SYS_SENDTO {

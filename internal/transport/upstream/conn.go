@@ -31,9 +31,10 @@ func (c *Conn) Host() string { return c.instance.host }
 // IsKept reports whether the connection was kept alive after an earlier request.
 func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
 
-// Send writes a request, or its first part if complete is false. If the upstream has closed the connection or sent data
-// since the last response, Send returns ErrNotQuiet without writing. It calls observer.MarkSent if it wrote anything.
-// After writing a complete request, it may block until the response arrives.
+// Send writes a request. Pass complete=false if more of the request will follow. After writing a complete request, Send
+// may block until the response arrives. It calls observer.MarkSent if it wrote anything.
+//
+// If the upstream has closed the connection or sent data since the last response, Send returns ErrNotQuiet without writing.
 func (c *Conn) Send(request []byte, complete bool, observer socket.SendObserver) (int, error) {
 	if plain, ok := c.Conn.(sendWaiter); ok && complete {
 		return plain.SendAndWait(request, c.IsKept(), observer)

@@ -13,7 +13,7 @@ var ErrNoDescriptor = errors.New("the upstreams have used up their share of file
 // Descriptors limits the total number of connections across several pools, including idle connections. It's safe for
 // concurrent use.
 //
-// At the limit, it closes an idle connection from any pool to make way for a new one. Package shares decides which
+// At the limit, it closes an idle connection from any pool to make way for a new one. The shares package decides which
 // requests get a connection.
 type Descriptors struct {
 	limit int
@@ -57,7 +57,8 @@ func (d *Descriptors) take() bool {
 	return true
 }
 
-// release undoes take. It takes no lock, because its caller may hold a pool's mutex.
+// release returns a descriptor that d.take reserved. It must not lock d.mu: the caller may hold a pool's mutex, so that
+// would violate the lock order.
 func (d *Descriptors) release() { d.open.Add(-1) }
 
 // closeOldestIdle closes the oldest idle connection to one of the instances, and reports whether there was one.

@@ -2,9 +2,10 @@ package upstream
 
 import "time"
 
-// An instance that fails fast has few in-flight requests, so it would attract most new ones. The pool therefore counts
-// failures and skips an instance that has clearly more than the others. If all instances fail equally, the requests are
-// probably at fault, so those failures don't count.
+// The pool prefers the instance with the fewest in-flight requests. An instance that fails fast always has few, so it
+// would attract most of the traffic. To prevent that, the pool counts failures and skips an instance that fails clearly
+// more often than the others. Failures common to all instances don't count, because the requests themselves are
+// probably at fault.
 const (
 	failureThreshold = 3           // failure count at which an instance is considered failing
 	probePause       = time.Second // interval between requests that probe whether a failing instance has recovered
@@ -28,7 +29,7 @@ func (i *instance) isBackingOff() bool { return i.isFailing() && time.Now().Befo
 func (p *Pool) count(i *instance, outcome Outcome) {
 	switch outcome {
 	case Succeeded:
-		i.failures = max(0, min(i.failures, failureThreshold)-1) // always below the threshold, so one success restores traffic
+		i.failures = max(0, min(i.failures, failureThreshold)-1) // a single success brings the count below the threshold
 	case Failed:
 		i.failures++
 		i.nextProbe = time.Now().Add(probePause)

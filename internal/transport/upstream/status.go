@@ -40,7 +40,7 @@ func (p *Pool) Status() (all []Status) {
 
 func (p *Pool) state(i *instance) string {
 	switch {
-	case i.isRefusing && p.servesOnlyInOtherFamily(i): // harmless, unlike other failures, which delay or lose requests
+	case i.isRefusing && p.servesOnlyInOtherFamily(i): // harmless: the dial fails instantly, so no request is delayed or lost
 		return Unused
 	case !i.skipUntil.IsZero():
 		return Unreachable
@@ -52,8 +52,8 @@ func (p *Pool) state(i *instance) string {
 	return Up
 }
 
-// servesOnlyInOtherFamily reports whether the instance's host is serving, but has never done so in the instance's address
-// family. That's normal for an API at localhost that listens only on IPv4.
+// servesOnlyInOtherFamily reports whether i's host is up but has only ever served requests over the other address
+// family (IPv4 or IPv6). For example, this is true of the IPv6 address of localhost if the API listens only on IPv4.
 func (p *Pool) servesOnlyInOtherFamily(i *instance) (serves bool) {
 	for _, other := range p.instances {
 		if other.host != i.host || other.succeededAt.IsZero() {
