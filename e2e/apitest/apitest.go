@@ -124,7 +124,7 @@ func (d *Document) Check(r Response) error {
 func (d *Document) validate(r Response) error {
 	input := &openapi3filter.ResponseValidationInput{
 		RequestValidationInput: &openapi3filter.RequestValidationInput{
-			Request: &http.Request{Method: http.MethodGet}, // not HEAD, whose responses have no body
+			Request: &http.Request{Method: http.MethodGet}, // any method but HEAD, which would skip the body check
 			Route:   &routers.Route{Spec: d.Spec, Operation: d.operations[r.Operation]},
 		},
 		Status: r.Status, Header: r.Header,

@@ -3,20 +3,21 @@
 //
 // A scenario (see the scene type) is a timeline of how the gateway's DNS name and two load balancers behave. Each
 // client runs it in a separate process, with its own name server and balancers on loopback. All balancers lead to one
-// real gateway, which shows whether the lock was kept.
+// real gateway, which the test uses to see whether the client kept its lock.
 //
 // The scenarios in deployed_linux_test.go instead run full Redis-backed gateways behind the manual's haproxy
-// configuration. Either one gateway loses its connection to the store, or the only gateway restarts.
+// configuration. In some, one of several gateways loses its connection to the store. In others, a lone gateway
+// restarts.
 //
-// In hung_linux_test.go, the API hangs behind a gateway with few file descriptors while customers keep sending
-// requests. These scenarios are randomly generated. Every holder must keep its lock, a new worker must be able to
-// acquire one, and another upstream must stay available. Half of the scenarios start with too many subscribers, which
-// must not crowd out ordinary requests:
+// The scenarios in hung_linux_test.go are randomly generated. The gateway has few file descriptors, and customers keep
+// sending requests to an upstream that hangs. Every holder must keep its lock, a new worker must be able to acquire
+// one, and a healthy upstream must stay available. Half of the scenarios start by opening more subscriptions than the
+// gateway can hold, which must not crowd out ordinary requests. To run these scenarios:
 //
 //	make faults ONLY=connections/hung-api
 //
-// In stalled_linux_test.go, GATEWAY_SEND_TIMEOUT is ten minutes, and customers who stop reading use up the connections
-// of a larger listener:
+// In stalled_linux_test.go, the gateway has more file descriptors and GATEWAY_SEND_TIMEOUT is ten minutes. Customers
+// open more connections than the listener can hold and then stop reading. To run these scenarios:
 //
 //	make faults ONLY=connections/stalled-readers
 //

@@ -55,7 +55,7 @@ func testLeaseLifecycle(t *testing.T, g *harness.Gateway) {
 		t.Errorf("fencing token %d after %d", second.Token, first.Token)
 	}
 	c.Release("key", owner).Want(409, lost)
-	g.Client(t, uuid.New()).Read("key").Free() // another project
+	g.Client(t, uuid.New()).Read("key").Free() // other projects don't see the lock
 	c.Release("key", other).Want(204, "")
 	c.Read("key").Free()
 }

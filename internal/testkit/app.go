@@ -14,14 +14,15 @@ type App interface {
 	ShutdownWithTimeout(time.Duration) error
 }
 
-// ServeApp serves app on listener until the test ends or calls stop. Either way, shutdown waits for in-flight requests.
+// ServeApp serves app on listener until the test ends or the returned function is called. Either way, shutdown waits
+// for in-flight requests.
 func ServeApp(t testing.TB, app App, listener net.Listener) (stop func()) {
 	listener = onceCloseListener{listener, sync.OnceValue(listener.Close)}
 	served := make(chan error, 1)
 	go func() { served <- app.Listener(listener) }()
 
-	// Fiber's shutdown is a no-op if the goroutine above hasn't run yet. Close the listener first, which always ends
-	// the goroutine, and shut down last.
+	// Fiber's shutdown does nothing if the goroutine above hasn't started serving yet. Closing the listener always ends
+	// that goroutine, so close it first and then shut down the app.
 	var once sync.Once
 	stop = func() {
 		once.Do(func() {

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// InOneMinute runs test, retrying in a fresh minute until an attempt starts and finishes within the same wall-clock
-// minute. Use it to test rate limits against the real clock. Failures reported after an attempt's minute has ended are
-// ignored, except on the last attempt.
+// InOneMinute runs a test that must start and finish within the same wall-clock minute, such as a rate limit test that
+// uses the real clock. If an attempt runs into the next minute, the test is retried at the start of a new one. Failures
+// reported after an attempt's minute has ended are ignored, except on the last attempt.
 func InOneMinute(t testing.TB, test func(t testing.TB)) {
 	t.Helper()
 	const attempts = 4
@@ -28,7 +28,8 @@ func InOneMinute(t testing.TB, test func(t testing.TB)) {
 	t.Fatalf("none of %d attempts has ended in the minute in which it began", attempts)
 }
 
-// AvoidMidnight sleeps until midnight UTC if a test of the given length would otherwise cross it, since quotas reset then.
+// AvoidMidnight keeps a test of the given length from running across midnight UTC, when quotas reset. If too little of
+// the day is left, it sleeps until midnight.
 func AvoidMidnight(length time.Duration) { AvoidEndOf(24*time.Hour, length) }
 
 // AvoidEndOf is like AvoidMidnight, for windows of any period.

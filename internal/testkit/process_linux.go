@@ -31,8 +31,9 @@ func Children(pid int) (children []int) {
 	return children
 }
 
-// AwaitFreeze waits until all of a process's threads have stopped. It does nothing unless sent is SIGSTOP. The signal
-// is asynchronous: other threads keep running until the thread that handles it is scheduled.
+// AwaitFreeze waits until all of a process's threads have stopped. It does nothing unless the given signal is SIGSTOP.
+// Waiting is necessary because SIGSTOP is asynchronous: other threads keep running until the thread that receives it is
+// scheduled.
 func AwaitFreeze(t testing.TB, pid int, sent syscall.Signal) {
 	t.Helper()
 	if sent != syscall.SIGSTOP {

@@ -11,7 +11,8 @@ import (
 	"testing"
 )
 
-// isolate does nothing on this system, where a server in its own process group would survive Ctrl-C.
+// isolate does nothing outside Linux. Without a parent-death signal, a server in its own process group would keep
+// running after Ctrl-C.
 func isolate(*exec.Cmd, syscall.Signal) {}
 
 // Children returns the ids of a process's children.

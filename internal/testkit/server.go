@@ -18,7 +18,7 @@ func StartServer(t testing.TB, cmd *exec.Cmd, lastSignal syscall.Signal) <-chan 
 	exited := make(chan struct{})
 	go func() {
 		defer close(exited)
-		runtime.LockOSThread() // Linux sends lastSignal when this thread exits, so keep other goroutines off it
+		runtime.LockOSThread() // Linux sends lastSignal if this thread exits, so don't let another goroutine end it
 		defer runtime.UnlockOSThread()
 
 		started <- cmd.Start()

@@ -17,8 +17,8 @@ func Eventually(t testing.TB, what string, condition func() bool) {
 	}
 }
 
-// Await calls read until it returns want, for up to a minute. It returns the last value, so that a failing test can
-// show it.
+// Await polls the read function for up to a minute, until it returns the wanted value. Await returns the last value
+// read, so that a failing test can show it.
 func Await[T comparable](want T, read func() T) T {
 	for began := time.Now(); ; {
 		got := read()
@@ -27,7 +27,7 @@ func Await[T comparable](want T, read func() T) T {
 			return got
 		}
 
-		// Back off as the wait grows, since many conditions send a request.
+		// Poll less often as time passes, since read often sends a request.
 		time.Sleep(min(max(waited/50, 5*time.Millisecond), 50*time.Millisecond))
 	}
 }

@@ -35,7 +35,7 @@ func (g *Gateway) AdminGet(path string) (status int, body string) {
 	return r.StatusCode, string(text)
 }
 
-// WantAdmin fails the test unless the admin endpoint at path returns the given status and a body containing words.
+// WantAdmin fails the test unless the admin endpoint at path returns the given status and its body contains the given text.
 func (g *Gateway) WantAdmin(path string, status int, words string) {
 	g.t.Helper()
 	if got, body := g.AdminGet(path); got != status || !strings.Contains(body, words) {
@@ -43,7 +43,7 @@ func (g *Gateway) WantAdmin(path string, status int, words string) {
 	}
 }
 
-// UntilAdmin waits until the admin endpoint at path returns 200 and a body containing words.
+// UntilAdmin waits until the admin endpoint at path returns 200 and its body contains the given text.
 func (g *Gateway) UntilAdmin(t *testing.T, path, words string) {
 	t.Helper()
 	testkit.Eventually(t, fmt.Sprintf("%s responds with 200 and %q", path, words), func() bool {

@@ -101,7 +101,7 @@ func (c *Client) Do(r Request) Response {
 	return got
 }
 
-// Send is like Do, but returns an error, so any goroutine may call it.
+// Send is like Do, but returns an error instead of failing the test. That makes it safe to call from any goroutine.
 func (c *Client) Send(r Request) (Response, error) {
 	got := Response{t: c.t, gateway: c.Gateway, Request: r}
 	out, err := c.HTTPRequest(r)
@@ -134,7 +134,7 @@ func (c *Client) HTTPRequest(r Request) (*http.Request, error) {
 		return nil, err
 	}
 	out.URL = &url.URL{Scheme: out.URL.Scheme, Host: out.URL.Host, Opaque: r.Path}
-	if strings.HasPrefix(r.Path, "//") { // an opaque URL would be sent with a scheme
+	if strings.HasPrefix(r.Path, "//") { // net/http would prepend the scheme to an opaque URL that starts with //
 		out.URL.Opaque = ""
 		out.URL.Path = r.Path
 	}

@@ -85,7 +85,7 @@ func RunShell(t *testing.T, script string, environ ...string) string {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*MaxWait)
 	defer cancel()
 
-	// Use a file, because background processes would hold a pipe open.
+	// Capture the output in a file. Background processes would hold a pipe open, and Wait would block.
 	log, err := os.Create(filepath.Join(t.TempDir(), "output"))
 	if err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ func RunShell(t *testing.T, script string, environ ...string) string {
 	shell.Env = slices.Concat(environ, []string{ExitAtOnce, "PATH=" + filepath.Dir(Binary()) + ":" + os.Getenv("PATH") + ":/usr/sbin"})
 	shell.Stdout = log
 	shell.Stderr = log
-	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // new process group, with no terminal for an interactive shell to take over
+	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // a new session, so that an interactive shell can't take over our terminal
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -36,14 +36,15 @@ func WantNoCrash(t testing.TB, log string) {
 	}
 }
 
-// checkLogs checks the process's output. Each line must be a JSON object, with no data races, panics or secrets. Every
-// lock request that got a response must have an audit line, except just before a kill.
+// checkLogs checks the process's output. Each line must be a JSON object, and no line may show a data race, panic or
+// secret. Every lock request that got a response must have an audit line, unless the process was killed within a second
+// of responding.
 func (g *Gateway) checkLogs() {
 	g.t.Helper()
 	stdout, stderr := g.Stdout.String(), g.Stderr.String()
 	WantNoCrash(g.t, stderr)
 	if g.isDev {
-		return // `gateway dev` prints plain text, including a key
+		return // `gateway dev` prints plain text and an API key, so the checks below would fail
 	}
 
 	for _, line := range CompleteLines(stderr) {

@@ -22,13 +22,13 @@ type Process struct {
 	exited chan struct{} // closed once the process has exited and its output is drained
 }
 
-// StartProcess starts cmd, which must come from Command or exec.CommandContext. When the test ends, it calls
-// cmd.Cancel, which kills the process by default.
+// StartProcess starts cmd, which must have been created by [Command] or [exec.CommandContext]. When the test ends,
+// cmd.Cancel is called, which kills the process by default.
 func StartProcess(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
 	p := spawn(t, cmd)
 
-	context.AfterFunc(t.Context(), func() { _ = cmd.Cancel() }) // the context is canceled before cleanups run
+	context.AfterFunc(t.Context(), func() { _ = cmd.Cancel() }) // the context is canceled before the cleanup below waits for the exit
 	t.Cleanup(func() { testkit.Receive(t, p.exited, cmd.Path+" to exit") })
 	return p
 }

@@ -22,7 +22,8 @@ func Connect(t testing.TB, g *Gateway) net.Conn {
 	return conn
 }
 
-// Dial is like Connect, but returns an error, so any goroutine may call it. The caller closes the connection.
+// Dial is like Connect, but returns an error instead of failing the test. That makes it safe to call from any
+// goroutine. The caller must close the connection.
 func Dial(t testing.TB, g *Gateway) (net.Conn, error) {
 	_, address, _ := strings.Cut(g.URL, "://")
 	conn, err := (&net.Dialer{Timeout: MaxWait}).DialContext(t.Context(), "tcp", address)

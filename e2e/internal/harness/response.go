@@ -12,8 +12,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// Response is a response from the gateway. Methods that return nothing or a Response are assertions, which fail the
-// test on a mismatch.
+// Response is a response from the gateway. Some of its methods are assertions, which fail the test on a mismatch. They
+// return either nothing or the Response itself, for chaining.
 type Response struct {
 	t              testing.TB
 	gateway        *Gateway
@@ -37,7 +37,7 @@ func (r Response) Want(status int, code string) Response {
 	return r
 }
 
-// Check is like Want, but returns an error, so any goroutine may call it.
+// Check is like Want, but returns an error instead of failing the test. That makes it safe to call from any goroutine.
 func (r Response) Check(status int, code string) error {
 	p := r.Problem()
 	switch {

@@ -11,8 +11,9 @@ type Group struct {
 	running sync.WaitGroup
 }
 
-// Together returns a group for subtests that spend most of their time waiting. They start immediately and count as one
-// test toward -parallel. With t.Parallel, each would queue behind all other tests and then tie up a slot while idle.
+// Together returns a group for subtests that spend most of their time waiting. They start immediately, and the whole
+// group counts as one test toward the -parallel limit. If they used t.Parallel instead, each subtest would queue behind
+// all other tests and then count toward that limit while idle.
 func Together(t *testing.T) *Group { return &Group{t: t} }
 
 // Run starts a subtest, which must not call t.Parallel.

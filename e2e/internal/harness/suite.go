@@ -18,11 +18,11 @@ import (
 // MaxWait is the timeout for operations that should finish quickly. It's generous because only a failing test waits that long.
 const MaxWait = time.Minute
 
-// Share is the fraction of -parallel that a suite may use.
+// Share is the fraction of the go test -parallel limit that a suite may use.
 type Share float64
 
-// Go applies -parallel per package. These suites run concurrently, so they split the limit between them. Otherwise they
-// would start three times as many servers and miss their deadlines.
+// The three suites run concurrently, so they split the -parallel limit between them. Go would otherwise give each
+// package the full limit, and the suites would start three times as many servers and miss their deadlines.
 const (
 	MainShare    Share = 1 - ManualShare - UpgradeShare
 	ManualShare  Share = 0.17
@@ -67,8 +67,8 @@ func (s Suite) buildAndRun(m *testing.M) error {
 	return nil
 }
 
-// setParallel scales -parallel by share. If the flag isn't set, the total defaults to several tests per CPU, because
-// they mostly wait for timeouts and leases.
+// setParallel multiplies the -parallel limit by share. If the flag isn't set, it starts from a limit of several tests
+// per CPU, because the tests mostly wait for timeouts and for leases to expire.
 func setParallel(share Share) {
 	const name = "test.parallel"
 	total := max(32, 6*runtime.GOMAXPROCS(0))
@@ -82,9 +82,9 @@ func setParallel(share Share) {
 	_ = flag.Set(name, strconv.Itoa(max(1, own))) // always defined by the testing package
 }
 
-// unignoreSignals keeps child processes from inheriting an ignored SIGINT or SIGHUP, which happens when the tests run
-// under nohup or as a script's background job. Installing a handler is enough, because exec resets handled signals to
-// their defaults.
+// unignoreSignals makes sure that child processes don't ignore SIGINT or SIGHUP. The tests may start with those signals
+// ignored, under nohup or as a script's background job, and children would inherit that. Installing a handler prevents
+// it, because exec resets handled signals to their defaults.
 func unignoreSignals() {
 	for _, s := range []os.Signal{syscall.SIGINT, syscall.SIGHUP} {
 		if signal.Ignored(s) {

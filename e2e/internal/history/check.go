@@ -14,9 +14,9 @@ type Kind string
 // Violation kinds.
 const (
 	NotLinearizable Kind = "not linearizable"
-	// RolledBack is a weaker form of NotLinearizable, for locks where the outcome of a change is unknown. The
-	// acknowledged changes have a valid order, but the reads or refusals don't fit it. This happens if the store
-	// applies the unacknowledged change and then loses it.
+	// RolledBack is a weaker form of NotLinearizable. It applies only to a lock where some change was never
+	// acknowledged. The acknowledged changes can be put in a valid order, but the reads or refusals contradict it. This
+	// happens if the store applies the unacknowledged change and then loses it.
 	RolledBack    Kind = "unacknowledged change rolled back"
 	SecondOwner   Kind = "second owner"
 	LeaseLost     Kind = "lease lost"
@@ -140,7 +140,7 @@ func checkNotApplied(lock History, report reporter) {
 	}
 }
 
-// origin returns the request that set l's expiry, given the requests sent by l's owner.
+// origin returns the request that set the lease's expiry. The requests argument lists what the lease's owner sent.
 func origin(l Lease, requests History) (last Request) {
 	for _, r := range requests {
 		if r.Sent > l.Expires-r.TTL+time.Millisecond { // expiries are rounded down
@@ -154,7 +154,7 @@ func origin(l Lease, requests History) (last Request) {
 	return last
 }
 
-// checkQuota checks that each admitted request was counted once, and that nothing else was.
+// checkQuota checks that each admitted request was counted exactly once and that no other requests were counted.
 func checkQuota(h History, report reporter) {
 	unknown := len(h.Where(func(r Request) bool { return r.Outcome == Unknown }))
 	for _, window := range groupBy(h.Where(Request.Decided), func(r Request) int64 { return r.Quota.Window }) {

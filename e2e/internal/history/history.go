@@ -1,7 +1,7 @@
 // Package history checks a lock service against what its clients observed: their requests, the responses, and the
 // timing of both. The clients and the store must run on the same machine so that they share a clock.
 //
-// The checks don't use package lockcore, so they can't inherit its bugs.
+// The checks don't use the lockcore package, so they can't inherit its bugs.
 package history
 
 import (
@@ -12,8 +12,8 @@ import (
 
 // Durations defined by the lock protocol.
 const (
-	margin = time.Second // a lease can't be extended this close to its expiry
-	grace  = time.Second // a lock becomes free this long after its lease expires
+	margin = time.Second // a lease can't be extended once it has this little time left
+	grace  = time.Second // delay between a lease's expiry and the lock becoming free
 )
 
 // Op is the operation that a client requested.
@@ -26,7 +26,7 @@ const (
 	Release      Op = "release"
 	ForceRelease Op = "force release" // ends the lease identified by If-Match
 	Read         Op = "read"
-	Count        Op = "count" // only consumes quota; its project sends no other requests
+	Count        Op = "count" // only consumes quota, in a project that is used for nothing else
 )
 
 // Outcome is what a client learned about its request.
@@ -39,7 +39,7 @@ const (
 	Lost       Outcome = "lost"        // the lease isn't the current one, or can't be extended
 	OverQuota  Outcome = "over quota"  // only for Count
 	NotApplied Outcome = "not applied" // the gateway reported not_applied or refused the connection
-	Unknown    Outcome = "unknown"     // may take effect at any time after Sent, or never
+	Unknown    Outcome = "unknown"     // the request may take effect at any time after it was sent, or never
 )
 
 // Lease is a lease as reported in a response. Fields that the response omits are zero.
@@ -54,8 +54,9 @@ type Quota struct{ Window, Used int64 }
 
 // Request is a request and its response. Times are relative to the start of the history.
 //
-// Each owner corresponds to one lock token. It uses a single lock and TTL, and never acquires again once it has been
-// granted the lock. It sends one request at a time, except for a release with GivesUp set.
+// Each owner corresponds to one lock token. An owner always uses the same lock and TTL, and never acquires again once
+// it has been granted the lock. Its requests never overlap, except that it may send a release with GivesUp set while
+// its acquire is waiting.
 type Request struct {
 	Op      Op
 	Key     string
@@ -63,10 +64,11 @@ type Request struct {
 	TTL     time.Duration `json:",omitzero"`
 	IfMatch int64         `json:",omitzero"` // fencing token, for ForceRelease
 	Waits   bool          `json:",omitzero"` // marks an acquire that waits in the queue
-	GivesUp bool          `json:",omitzero"` // marks a release that cancels a wait, sent after a read showed the owner's only acquire queued
+	GivesUp bool          `json:",omitzero"` // marks a release that cancels the owner's only acquire, after a read confirmed that the acquire is waiting
 	Waiting int           `json:",omitzero"` // number of waiters reported by a read
 
-	// For an acquire with slots, Key is the granted slot. If none was granted, Key is the same as Pool.
+	// Pool is the lock name that an acquire with slots asked for. The Key field then holds the slot that was granted,
+	// or equals Pool if no slot was granted.
 	Pool  string `json:",omitzero"`
 	Slots int    `json:",omitzero"`
 

@@ -35,7 +35,7 @@ func checkLinearizable(lock History, report reporter) {
 		case porcupine.Ok:
 			report(RolledBack, "no order of the requests explains the reads and refusals")
 			return
-		case porcupine.Unknown: // timed out, but RolledBack is already proven
+		case porcupine.Unknown: // the second search timed out, but the first already proved at least RolledBack
 			report(RolledBack, "no order of the requests explains their responses")
 			result = porcupine.Unknown
 		case porcupine.Illegal:
@@ -51,14 +51,15 @@ func checkLinearizable(lock History, report reporter) {
 	}
 }
 
-// ofGrantedLeases drops force releases of leases that were only ever seen in reads.
+// ofGrantedLeases filters changes by dropping each force release of a lease whose grant was never acknowledged. Clients
+// saw such a lease only in reads.
 func ofGrantedLeases(changes History) History {
 	granted := groupBy(changes, func(r Request) int64 { return r.Lease.Token })
 	return changes.Where(func(r Request) bool { return r.Op != ForceRelease || granted[r.IfMatch] != nil })
 }
 
-// operations converts requests to porcupine operations. Each request with an unknown outcome doubles the search space,
-// so those that can't explain any response are omitted.
+// operations converts requests to porcupine operations. Each request with an unknown outcome doubles the search space.
+// Such a request is therefore included only if it could explain another request's response.
 func operations(lock History) (all []porcupine.Operation) {
 	seen := groupBy(lock, func(r Request) string { return r.Lease.Owner })
 

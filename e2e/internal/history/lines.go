@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// nextInLine is the holder name of a reservation, a zero-length lease that holds a free lock for a waiter.
+// nextInLine is the holder name that responses show for a reservation. A reservation is a zero-length lease that sets a
+// free lock aside for a waiter.
 const nextInLine = "next in line"
 
 // LeftBehind is the kind of violation that CheckTurns finds.
@@ -15,9 +16,9 @@ const LeftBehind Kind = "a waiter was left behind"
 
 func (l Lease) isReservation() bool { return l.Owner == nextInLine }
 
-// observeReservation handles a response that shows a reservation. A reservation's expiry equals its creation time, so
-// the previous lease must have ended by then. It doesn't constrain the next lease, because the waiter can take the lock
-// or give up at any time.
+// observeReservation handles a response that shows a reservation. The previous lease must have ended before the
+// reservation was created, and a reservation reports its creation time as its expiry. The reservation says nothing
+// about when the next lease starts, because the waiter can take the lock or give up at any time.
 func (s state) observeReservation(r Request) (state, bool) {
 	s = s.expire()
 	return s, s.now <= r.Lease.Expires && r.Sent < r.Lease.Expires+grace
@@ -32,8 +33,9 @@ func withoutFreedReservations(lock History) History {
 // slotKey returns the lock key for a slot.
 func slotKey(pool string, slot int) string { return fmt.Sprintf("%s.slot-%d", pool, slot) }
 
-// bySlot expands each pool acquire whose slot is unknown into one acquire per slot it might have taken. It drops
-// refused pool acquires, because the response doesn't say which slot the reported lease belongs to.
+// bySlot rewrites acquires on a pool of slots so that each slot can be checked as an ordinary lock. An acquire that got
+// no decision becomes one acquire for each slot it might have taken. A refused acquire is dropped, because the response
+// doesn't say which slot the reported lease belongs to.
 func (h History) bySlot() (all History) {
 	for _, r := range h {
 		switch {
@@ -75,7 +77,7 @@ func checkSlots(locks map[string]History, reporterFor func(key string) reporter)
 	}
 }
 
-// CheckTurns returns a violation for each waiter that waited longer than limit after the fault ended.
+// CheckTurns returns a violation for each waiter whose wait exceeded limit. Only the time after the fault ended counts.
 func (h History) CheckTurns(t Timeline, limit time.Duration) (found []Violation) {
 	waiters := groupBy(h.Where(func(r Request) bool { return r.Waits }), func(r Request) string { return r.Owner })
 	for _, owner := range slices.Sorted(maps.Keys(waiters)) {

@@ -10,10 +10,10 @@ const forever = 1000 * time.Hour
 
 // state is what the responses so far prove about one lock.
 //
-// The expiry is a lower bound. A gateway retries a renewal if the store's reply is lost, so a lease can be extended
-// without any client seeing it.
+// The lease may actually expire later than the Expires field says. If the store's reply to a renewal is lost, the
+// gateway retries the renewal, which can extend the lease without any client seeing it.
 type state struct {
-	Lease               // zero if the lock is free; only Owner is set after an acquire with an unknown outcome
+	Lease               // zero if the lock is free; an acquire with an unknown outcome sets only the Owner field
 	now   time.Duration // lower bound on the store's clock
 }
 
@@ -26,8 +26,8 @@ func (s state) step(r Request) (state, bool) {
 	return next, possible && next.now <= r.Received
 }
 
-// assume applies a request with an unknown outcome as if it took effect. If it didn't, the search can move it to the
-// end of the history, where it affects nothing.
+// assume applies a request with an unknown outcome as if it took effect. That also covers a request that had no effect,
+// because the linearizability search can move it to the end of the history, where it changes no response.
 func (s state) assume(r Request) state {
 	switch {
 	case r.Op == Acquire:

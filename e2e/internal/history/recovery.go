@@ -17,11 +17,11 @@ const (
 type Timeline struct {
 	Stopped      map[int]time.Duration // when each gateway last stopped, if it did
 	Healed       time.Duration         // when the store became available again
-	LongestPause time.Duration         // every gateway must grant a lock within this long after Healed
+	LongestPause time.Duration         // time that each gateway has to grant a lock, counted from when the store healed
 }
 
-// CheckRecovery returns violations caused by the recovery from a fault: undone releases and excessive pauses. After the
-// fault, clients must try to acquire a free lock through every gateway.
+// CheckRecovery returns violations caused by the recovery from a fault: undone releases and excessive pauses. It
+// assumes that after the fault, clients tried to acquire a free lock through every gateway.
 func (h History) CheckRecovery(t Timeline) (found []Violation) {
 	locks := h.byLock()
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
@@ -40,7 +40,8 @@ func (h History) CheckRecovery(t Timeline) (found []Violation) {
 	return found
 }
 
-// undoneRelease describes a request that saw a lease after it was released, or returns "" if none did.
+// undoneRelease looks for a request that saw a lease after that lease was released. It returns a description of the
+// request, or "" if there is none.
 func undoneRelease(lock History, t Timeline) string {
 	for _, grant := range lock.Where(Request.Granted) {
 		release, certain := releaseOf(grant, lock)
@@ -60,8 +61,11 @@ func undoneRelease(lock History, t Timeline) string {
 	return ""
 }
 
-// releaseOf returns the request that ended a lease and reports whether it definitely did. A successful response isn't
-// proof, because releasing a free lock also succeeds but tells the gateway nothing about the lease.
+// releaseOf returns the first request that tried to release the granted lease. certain is true if that request
+// definitely ended the lease.
+//
+// A successful response alone doesn't prove that. Another release may have freed the lock first. Releasing a free lock
+// still succeeds, but the gateway then learns nothing about the lease.
 func releaseOf(grant Request, lock History) (release Request, certain bool) {
 	tries := lock.Where(func(r Request) bool {
 		byOwner := r.Op == Release && r.Owner == grant.Owner

@@ -9,8 +9,10 @@ import (
 // StillTaken is the kind of violation that CheckReleases finds.
 const StillTaken Kind = "taken although its release was confirmed"
 
-// CheckReleases returns a violation for each lock that an owner keeps or is granted after its release was confirmed.
-// Unlike CheckRecovery, it covers retried releases and releases by waiters, which a store may forget if it loses data.
+// CheckReleases returns a violation for each lock that an owner holds after its release was confirmed, whether the
+// owner kept the lock or was granted it later.
+//
+// Unlike CheckRecovery, it also checks retried releases and releases sent by waiters. A store that loses data may forget those.
 func (h History) CheckReleases() (found []Violation) {
 	locks := h.byLock()
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
@@ -21,8 +23,8 @@ func (h History) CheckReleases() (found []Violation) {
 	return found
 }
 
-// takenAfterRelease describes a request that saw the lock held by an owner that had already released it, or returns ""
-// if none did.
+// takenAfterRelease looks for a request that saw the lock held by an owner who had already released it. It returns a
+// description of the request, or "" if there is none.
 func takenAfterRelease(lock History) string {
 	byOwner := groupBy(lock, func(r Request) string { return r.Owner })
 	byHolder := groupBy(lock, func(r Request) string { return r.Lease.Owner })
@@ -40,7 +42,8 @@ func takenAfterRelease(lock History) string {
 	return ""
 }
 
-// isFinal reports whether release is a confirmed release and no acquire by the same owner can take effect after it.
+// isFinal reports whether the request ends its owner's claim on the lock for good. It must be a confirmed release, and
+// none of the owner's acquires may be able to take effect after it.
 func isFinal(release Request, ofOwner History) bool {
 	if release.GivesUp {
 		return release.Decided() // cancels the wait even if another owner holds the lock

@@ -24,7 +24,8 @@ type Reading struct {
 	Plan   string // plan shown for that upgrade
 }
 
-// checkReadings returns a violation for each reading that was silently wrong or that failed without cause.
+// checkReadings returns a violation for each Reading that was wrong without a warning, or that failed when it should
+// have succeeded.
 func (h History) checkReadings() (found []Violation) {
 	for _, reading := range h.Readings {
 		if kind, detail := h.checkReading(reading); kind != "" {
@@ -53,8 +54,8 @@ func (h History) checkReading(r Reading) (kind Kind, detail string) {
 	}
 	missing := h.Upgrades[i]
 
-	// An upgrade gets as long to propagate as a revocation. After that, a notice excuses a stale reading only if
-	// changes were actually lost.
+	// An upgrade has the same time limit as a revocation to reach every gateway. After that, a stale reading is
+	// acceptable only if changes were really lost and a status check reported a problem.
 	pass := Pass{Ending: Ending{Confirmed: missing.Confirmed}, At: r.At, Sent: r.Sent, Received: r.Received}
 	if !h.IsLate(pass) || (h.HasLoss && h.isNoticed(pass)) {
 		return "", ""

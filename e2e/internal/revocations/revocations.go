@@ -1,7 +1,10 @@
-// Package revocations checks the registry's guarantee against what clients observed. A confirmed revocation, suspension
-// or removal must take effect on every gateway within ten seconds, or else `gateway status` must fail. By the same
-// deadline, the change list and the bill must be up to date or report that they aren't. The checker knows nothing about
-// receipts or servers.
+// Package revocations checks the registry's guarantee against what clients observed.
+//
+// A confirmed revocation, suspension or removal must take effect on every gateway within ten seconds. If it doesn't,
+// `gateway status` must fail. By the same deadline, the change list and the bill must either be up to date or warn that
+// they aren't.
+//
+// The checker knows nothing about the implementation, such as receipts or database servers.
 package revocations
 
 import (
@@ -22,10 +25,10 @@ type History struct {
 	Upgrades []Upgrade // oldest first
 	Readings []Reading
 
-	Limit    time.Duration // how long an Ending may take to reach a gateway
-	HasLoss  bool          // true if the fault hides confirmed changes from a gateway more than briefly
+	Limit    time.Duration // time allowed for a revocation, suspension or removal to reach a gateway
+	HasLoss  bool          // whether the fault makes a gateway miss confirmed changes, beyond a brief delay
 	Repaired time.Duration // from this time on, disabled keys must be refused and status checks must pass
-	Readable time.Duration // from this time on, readings must succeed; 0 if the fault excuses failures
+	Readable time.Duration // from this time on, readings must succeed; 0 if they may fail at any time
 }
 
 // Ending is a confirmed revocation, suspension or removal.
@@ -42,7 +45,7 @@ type Process struct {
 	Started time.Duration
 }
 
-// Pass is a request that was served even though an Ending had disabled its key.
+// Pass is a request that was served even though its API key had been disabled by an [Ending].
 type Pass struct {
 	Ending
 	At             Process
@@ -57,7 +60,7 @@ type Look struct {
 	Critical       []string // title and text of each critical notice
 }
 
-// Refusal is a renewal that was refused, costing the holder its lock, even though no Ending had disabled its key.
+// Refusal is a renewal that was refused even though the holder's API key was still valid. The holder lost its lock as a result.
 type Refusal struct {
 	Gateway int
 	Status  int
@@ -118,13 +121,13 @@ func (h History) Check() (found []Violation) {
 	return append(found, h.checkReadings()...)
 }
 
-// IsLate reports whether p was sent after the gateway should have learned of the Ending. A newly started gateway gets
-// the full Limit from its start time.
+// IsLate reports whether p was sent after the gateway should have learned that the key was disabled. The gateway has
+// h.Limit to find out, counted from when the change was confirmed or when the gateway started, whichever is later.
 func (h History) IsLate(p Pass) bool { return p.Sent > max(p.Confirmed, p.At.Started)+h.Limit }
 
-// isNoticed reports whether a status check failed around the time of p, either on p's gateway or with a notice that
-// names it. For each gateway, it considers the last check before the request, the first one after it, and any in
-// between.
+// isNoticed reports whether a status check warned about p's gateway around the time of the request; see [Look.Warns].
+// The warning may come from any gateway. For each one, isNoticed considers the last check before the request, the first
+// check after it, and any in between.
 func (h History) isNoticed(p Pass) bool {
 	before := map[int]Look{}
 	after := map[int]Look{}
@@ -154,7 +157,8 @@ func (h History) isNoticed(p Pass) bool {
 
 func (l Look) fails() bool { return l.Unanswered || len(l.Critical) > 0 }
 
-// Warns reports whether l is a failed status check on p's gateway or has a critical notice that names p.
+// Warns reports whether this status check shows a problem with p. That is the case if the check ran on p's gateway and
+// failed, or if one of its critical notices names p.
 func (l Look) Warns(p Process) bool { return (l.Gateway == p.Gateway && l.fails()) || l.Says(p.Name) }
 
 // Says reports whether any single critical notice contains all the given strings.

@@ -1,4 +1,4 @@
-// Package counttest tracks the counters for a charge's limits, for use in fake stores and models.
+// Package counttest keeps the counters for the limits in a ratelimit.Charge. Fake stores and models use it.
 package counttest
 
 import (
@@ -19,8 +19,8 @@ type key struct {
 	end    int64
 }
 
-// Take calls ratelimit.TakeCaller with these counters and updates them. space is the number of new per-caller counters
-// that each period has capacity for in this call.
+// Take calls ratelimit.TakeCaller with these counters and updates them. The space argument is the number of new
+// per-caller counters that this call may create for each period.
 func (c Counts) Take(w ratelimit.Windows, charge ratelimit.Charge, space int64, now time.Time) (ratelimit.Windows, ratelimit.Result) {
 	var keys []key
 	var counts, spaces []int64

@@ -25,8 +25,8 @@ const (
 // NoWindow sets the initial flow-control window to zero, simulating a client that doesn't read response bodies.
 var NoWindow = http2.Setting{ID: http2.SettingInitialWindowSize}
 
-// Client is a single HTTP/2 connection. Only one goroutine may send at a time. It ignores write errors and the server's
-// flow control.
+// Client is a single HTTP/2 connection. It ignores write errors and the server's flow control. Only one goroutine may
+// send at a time.
 type Client struct {
 	net.Conn
 
@@ -193,7 +193,7 @@ func (c *Client) AwaitPart(id uint32, isEnough func(Response) bool) (r Response)
 	return r
 }
 
-// Until waits until holds returns true. The function must not retain the State.
+// Until waits until the condition function returns true. That function must not retain the State it receives.
 func (c *Client) Until(what string, holds func(State) bool) {
 	c.t.Helper()
 	for timeout := time.After(maxWait); ; {

@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// NewStalled is like New, but the client never reads, like a frozen process. Its flow-control window fits any response,
-// so a large response stalls the whole connection rather than just one stream.
+// NewStalled is like New, but simulates a frozen process that never reads. The client's flow-control window is large
+// enough for any response. A large response therefore fills the socket buffers, which stalls the whole connection
+// rather than just one stream.
 func NewStalled(t testing.TB, conn net.Conn) *Client {
 	return New(t, unreadConn{conn, t.Context().Done()})
 }

@@ -21,7 +21,8 @@ import (
 // Password is the password of the user "gateway", who owns the databases and isn't a superuser.
 const Password = "password-for-tests"
 
-// defaults keep a server lightweight. Without fsync, data survives a killed process but not a power failure.
+// defaults are settings that keep a test server lightweight. With fsync off, data survives a killed process but not a
+// power failure.
 var defaults = []string{
 	"listen_addresses=127.0.0.1", "unix_socket_directories=", "fsync=off", "shared_buffers=16MB",
 	"wal_keep_size=256MB", "wal_retrieve_retry_interval=100ms",
@@ -42,7 +43,7 @@ type Server struct {
 	process  *process // nil while it's down
 }
 
-// Start starts a primary. settings, such as "fsync=on", override the defaults.
+// Start starts a primary. The given settings, such as "fsync=on", override the defaults.
 func Start(t testing.TB, settings ...string) *Server {
 	t.Helper()
 	s := newServer(t, settings)
@@ -91,7 +92,7 @@ func (s *Server) Kill() {
 func (s *Server) Signal(t testing.TB, signal syscall.Signal) {
 	t.Helper()
 	must(t, s.process.Signal(signal))
-	testkit.AwaitFreeze(t, s.PID(), signal) // it can still fork children until it's frozen
+	testkit.AwaitFreeze(t, s.PID(), signal) // wait first, since the main process can fork new children until it's frozen
 
 	for _, child := range s.process.signalChildren(signal) {
 		testkit.AwaitFreeze(t, child, signal)
@@ -117,8 +118,9 @@ func (d Database) URLAt(addrs ...string) string {
 	return "postgres://gateway:" + Password + "@" + strings.Join(addrs, ",") + "/" + d.Name + "?sslmode=disable"
 }
 
-// adminURL returns the superuser's URL. Its commits don't wait for a standby. It also forces read committed isolation,
-// so a gateway's concurrent update can't fail a statement even if the server defaults to serializable.
+// adminURL returns the URL for superuser connections. Commits on these connections don't wait for a standby. They also
+// use read committed isolation. If the server's default were serializable, a gateway's concurrent update could
+// otherwise make a test's statement fail.
 func (d Database) adminURL() string {
 	const options = `-csynchronous_commit%3Dlocal%20-cdefault_transaction_isolation%3Dread%5C%20committed`
 	return "postgres://postgres@" + d.Addr + "/" + d.Name + "?sslmode=disable&options=" + options

@@ -50,7 +50,7 @@ func (s *Server) SetStandbyNames(t testing.TB, names string) {
 	s.Exec(t, "ALTER SYSTEM SET synchronous_standby_names = '"+names+"'")
 	s.Exec(t, "SELECT pg_reload_conf()")
 	s.Until(t, "SELECT WHERE current_setting('synchronous_standby_names') = '"+names+"'")
-	s.Exec(t, "CHECKPOINT") // force the checkpointer, which applies this setting, to pick it up now
+	s.Exec(t, "CHECKPOINT") // the checkpointer process applies this setting; wake it now
 }
 
 // StartBackup starts pg_receivewal, which confirms commits like a standby, but can't be promoted.

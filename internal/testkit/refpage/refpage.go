@@ -23,7 +23,8 @@ var update = flag.Bool("update", false, "write the generated parts of the pages 
 
 var generatedPart = regexp.MustCompile(`(?s)<!-- generated: ([^\n]+) -->\n.*?<!-- end -->`)
 
-// Check fails the test unless the generated parts of a page in docs/reference/ exactly match parts, which is keyed by name.
+// Check fails the test unless the generated parts of a page in docs/reference/ are up to date. The parts map holds the
+// expected text of each part, keyed by name.
 func Check(t *testing.T, page string, parts map[string]string) {
 	t.Helper()
 	path := filepath.Join(Root(t), "docs", "reference", page)

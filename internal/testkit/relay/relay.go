@@ -1,5 +1,5 @@
 // Package relay provides TCP proxies that make a local server behave like a hosted one. They add latency, simulate DNS
-// changes, or hide the server's memory limit.
+// changes, or hide Redis's memory limit.
 package relay
 
 import (
@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Distant returns the address of a proxy that adds roundTrip to every round trip to server.
+// Distant returns the address of a proxy for server that adds the given latency to every round trip.
 func Distant(t testing.TB, server string, roundTrip time.Duration) string {
 	t.Helper()
 	return NewLink(t, server, roundTrip).Addr
@@ -98,7 +98,8 @@ type packet struct {
 	due  time.Time
 }
 
-// forward copies data until from is closed. It keeps reading while earlier data is delayed, as a network does.
+// forward copies data from one connection to the other until the source is closed. Like a real network, it keeps
+// accepting new data while earlier data is delayed.
 func forward(to, from net.Conn, delay func() time.Duration, rewrite func([]byte) []byte) {
 	inFlight := make(chan packet, 1024)
 	defer close(inFlight)
@@ -106,7 +107,7 @@ func forward(to, from net.Conn, delay func() time.Duration, rewrite func([]byte)
 	go func() {
 		for p := range inFlight {
 			time.Sleep(time.Until(p.due))
-			_, _ = to.Write(p.data) // the other direction notices a closed connection
+			_, _ = to.Write(p.data) // the goroutine copying the other way notices if this connection closed
 		}
 		_ = to.Close()
 	}()

@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
-// WantChanges checks that the usage change log is complete after the record specified in NAME.records.json, and that
-// its totals match the release's /usage response.
+// WantChanges reads the usage change log, starting after the record specified in NAME.records.json. It checks that no
+// changes are missing and that the totals match the released gateway's /usage response.
 func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
 	t.Helper()
 	r := readRecords(t, name)
@@ -35,7 +35,8 @@ func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
 		t.Fatalf("%T has no log of changes", storage)
 	}
 
-	// The release logged every write, so the cursor for that record is the latest cursor with a different record ID.
+	// Build a cursor for the saved record by taking the latest cursor and replacing its record ID. The other fields are
+	// still right, because the released gateway recorded every write in the change log.
 	day := usage.Day.At(r.Usage[0].Time)
 	latest, err := log.Changes(t.Context(), day, usage.Cursor{})
 	must(t, err)

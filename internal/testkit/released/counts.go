@@ -67,8 +67,8 @@ func WantLevels(t *testing.T, name string, s store.Store) {
 	}
 }
 
-// wantOneLeft checks that the store admits charge once and then refuses it. stored is the release's saved counter, for
-// use in failure messages.
+// wantOneLeft checks that the store admits the charge once and then refuses it. The stored argument is the counter that
+// the released gateway saved. It only appears in failure messages.
 func wantOneLeft(t *testing.T, s store.Store, stored any, charge ratelimit.Charge) {
 	t.Helper()
 	for i, admitted := range []bool{true, false} {

@@ -10,8 +10,9 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// checkGaps checks that a usage query reports the same gaps as the release did. Gaps depend on when the query runs, so
-// it runs a usage.Meter on a copy of the stored rows with a fake clock set to the original query time.
+// checkGaps checks that a usage query reports the same gaps as it did on the released gateway. The result depends on
+// the current time, so the query runs with a fake clock set to the time of the original query. It uses a copy of the
+// stored rows.
 func (r records) checkGaps(t *testing.T, stored lists.Storage) {
 	t.Helper()
 	copied := lists.InMemory()

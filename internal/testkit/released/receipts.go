@@ -30,7 +30,8 @@ func (emptyRegistry) Append(context.Context, changes.Position, []changes.Change)
 	return changes.ErrNotApplied
 }
 
-// follow starts a local copy of the registry, as a gateway would. The copy checks the stored receipts until stop is called.
+// follow starts a local copy of the registry, as a gateway would. Until stop is called, the copy compares itself with
+// the stored receipts to detect lost changes.
 func follow(storage changes.Storage, rows lists.Storage) (r *registry.Registry, stop func()) {
 	r = registry.Follow(storage, registry.Config{Logger: slog.New(slog.DiscardHandler)})
 	stopKeeping := r.KeepReceipts(registry.ReceiptsConfig{Lists: rows})
@@ -40,7 +41,7 @@ func follow(storage changes.Storage, rows lists.Storage) (r *registry.Registry, 
 	}
 }
 
-// checkReceipts checks that the receipts written by the release can be used to detect a wiped registry.
+// checkReceipts checks that the released gateway's receipts can be used to detect a wiped registry.
 func checkReceipts(t *testing.T, rows lists.Storage) {
 	t.Helper()
 	r, stop := follow(emptyRegistry{}, rows)
@@ -49,8 +50,8 @@ func checkReceipts(t *testing.T, rows lists.Storage) {
 	testkit.Eventually(t, "the release's receipts show that an empty registry lacks changes", func() bool { return r.Status().LacksChanges })
 }
 
-// WantNoLoss checks that the registry contains the changes that the release wrote receipts for. A loss that a manager
-// accepted must stay accepted even if a gateway writes the receipt again.
+// WantNoLoss checks that the released gateway's receipts don't show any lost registry changes. It first adds back the
+// receipts for losses that a manager already accepted, as a gateway might. Those losses must not be reported again.
 func WantNoLoss(t *testing.T, name string, keeper audit.Keeper, storage changes.Storage) {
 	t.Helper()
 	want := readRecords(t, name).Receipts

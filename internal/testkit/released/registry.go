@@ -66,7 +66,7 @@ func WantRegistry(t *testing.T, name string, storage changes.Storage) {
 	revoked.check(t, r)
 }
 
-// wantList compares list with the JSON that the release returned for it.
+// wantList compares list with the JSON that the released gateway returned for it.
 func wantList(t *testing.T, what string, list any, want []any) {
 	t.Helper()
 	var got []any

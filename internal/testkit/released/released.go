@@ -1,6 +1,9 @@
-// Package released checks that a store can open data written by released gateways. Each store's testdata directory
-// holds that data along with the gateway's responses (NAME.json), audit log (NAME.audit.jsonl), admin listener output
-// (NAME.records.json) and registry contents (NAME.registry.json).
+// Package released provides checks that a store can open data written by earlier releases of the gateway. Each store's
+// testdata directory holds that data, along with what the released gateway reported:
+//   - NAME.json: its responses
+//   - NAME.audit.jsonl: its audit log
+//   - NAME.records.json: its admin listener's output
+//   - NAME.registry.json: its registry contents
 package released
 
 import (
@@ -59,7 +62,7 @@ func Responses(t *testing.T, name string) Acknowledged {
 		Key, Holder    string
 		TTL            int64
 		Released       bool
-		AcquiredAt     time.Time `json:"acquired_at"` // set only for a job's success mark, to the time the run ended
+		AcquiredAt     time.Time `json:"acquired_at"` // when the job's run ended; set only if the lease is a job's success mark
 		ExpiresAt      time.Time `json:"expires_at"`
 		Token          int64     `json:"fencing_token"`
 	}
