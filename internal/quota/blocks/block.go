@@ -14,7 +14,7 @@ const busyRate = 10
 // block is a batch of one project's requests that the store has counted in advance for this gateway.
 type block struct {
 	limit       int64 // the project's limit, in requests per minute
-	left        int64 // requests counted in the latest reply's window but not yet admitted
+	left        int64 // unused requests in the block; valid only in the window of the latest reply
 	latest      reply // the store's most recent decision
 	rate        rate
 	isRefilling bool
@@ -28,8 +28,8 @@ type reply struct {
 	quota          ratelimit.Result
 }
 
-// isAfter reports whether the store decided r after other, given that other was received first. The store's clock can
-// be set back, so its timestamps are used only if the calls overlapped.
+// isAfter reports whether the store decided r after other, a reply that was received earlier. It compares the store's
+// timestamps only if the two calls overlapped, because the store's clock can jump backward.
 func (r reply) isAfter(other reply) bool {
 	if !r.sent.Before(other.received) {
 		return true
@@ -54,8 +54,9 @@ func (b *block) startRefill(now time.Time) int64 {
 	return target - b.left
 }
 
-// endRefill finishes a refill whose store call returned err. The store may have counted a failed refill, so refills
-// start small again after an error. Otherwise lost replies would use up the quota.
+// endRefill finishes a refill whose store call returned err. After an error, it resets the measured rate so that the
+// next refills are small. The store may have counted the failed refill, and a series of large refills with lost replies
+// would use up the quota.
 func (b *block) endRefill(err error) {
 	b.isRefilling = false
 	if err != nil {
@@ -71,7 +72,7 @@ func (b *block) add(r reply) ratelimit.Result {
 
 	if r.isAfter(b.latest) {
 		if !r.quota.Reset.Equal(b.latest.quota.Reset) {
-			b.left = 0 // a new window has started, and the remainder was counted in the old one
+			b.left = 0 // a new window has started, so requests counted in the old one can't be used
 		}
 		b.latest = r
 	}
@@ -89,15 +90,15 @@ func (b *block) add(r reply) ratelimit.Result {
 	return b.admittedQuota()
 }
 
-// canAdmit reports whether the block has a request left and its window is definitely still open. To be safe, it assumes
-// the latest possible time on the store's clock.
+// canAdmit reports whether the block has a request left and its window is definitely still open. The store's current
+// time can only be estimated, so canAdmit uses the upper bound to be safe.
 func (b *block) canAdmit(now time.Time) bool {
 	latestPossible := b.latest.at.Add(now.Sub(b.latest.sent))
 	return b.left > 0 && latestPossible.Before(b.latest.quota.Reset)
 }
 
-// admit takes one request from the block. The decision uses the earliest possible time on the store's clock, so that
-// the time until the reset is never understated.
+// admit takes one request from the block. It stamps the decision with a lower bound on the store's current time, so
+// that the time until the reset is never understated.
 func (b *block) admit(now time.Time) store.Decision {
 	b.left--
 	b.rate.add(now)

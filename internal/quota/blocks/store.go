@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	lifetime  = time.Second // how long after the last refill unused requests are returned
+	lifetime  = time.Second // unused requests go back to the store this long after the last refill
 	maxBlocks = 10_000      // beyond this, requests from additional projects go straight to the store
 )
 
@@ -35,7 +35,7 @@ type key struct {
 	limit   int64
 }
 
-// New wraps s. It calls admitted for each request that it admits from a block.
+// New wraps s. The admitted callback runs for each request that is admitted from a block.
 func New(s store.Store, timeout time.Duration, admitted func()) *Store {
 	return &Store{Store: s, timeout: timeout, admitted: admitted, blocks: map[key]*block{}}
 }
@@ -67,7 +67,7 @@ func canHaveBlock(charge ratelimit.Charge) bool {
 }
 
 // blockOf returns the block for a key. If there are too many blocks or the store is closed, it returns a temporary
-// one, which serves only this request and so stays empty.
+// block. A temporary block sees only one request, so it never looks busy and is never filled.
 func (s *Store) blockOf(k key) *block {
 	if b := s.blocks[k]; b != nil {
 		return b
@@ -122,7 +122,7 @@ func (s *Store) expire(k key, b *block) {
 
 	s.returnUnused(k, b)
 	isBusy := b.rate.perSecond(time.Now()) >= busyRate
-	if isBusy || b.isRefilling { // requests from an in-flight refill will need to be returned later
+	if isBusy || b.isRefilling { // keep the timer running, in case the refill's requests go unused
 		b.expiry.Reset(lifetime)
 	} else {
 		delete(s.blocks, k)

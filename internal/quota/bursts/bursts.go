@@ -14,7 +14,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// Max is the maximum number of buckets in a Set. Full buckets can be discarded, so they don't count.
+// Max is the maximum number of buckets in a Set. A bucket with all of its tokens can be discarded, so it doesn't count
+// toward the maximum.
 const Max = 10_000
 
 // sweepInterval is the minimum time between sweeps for full buckets.

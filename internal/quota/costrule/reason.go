@@ -10,13 +10,13 @@ const (
 	LoweredNumber    Reason = "lowered_number"     // a later stream event reported less than was billed
 	BrokenOff        Reason = "broken_off"         // the API closed the connection early
 	Timeout          Reason = "timeout"            // the route's timeout expired after the client disconnected
-	TooManyAbandoned Reason = "too_many_abandoned" // the client disconnected while abandoned requests were at their limit
+	TooManyAbandoned Reason = "too_many_abandoned" // the client disconnected, and too many requests were already running without a client
 	Revocation       Reason = "revocation"         // the request lost its authorization while in flight
 	Shutdown         Reason = "shutdown"           // the gateway shut down
 )
 
-// Advice describes what happened and how the operator can fix it. It returns "" for the operator's own actions, which
-// need no warning.
+// Advice describes what happened and how the operator can fix it. It returns "" for Revocation and Shutdown, which need
+// no warning because the operator caused them.
 func (r Reason) Advice() string {
 	switch r {
 	case NoNumber:

@@ -1,7 +1,8 @@
 package pricing
 
-// position tracks server-sent event boundaries and JSON array nesting in a body. Only arrays within a field's value
-// count, so a top-level array doesn't. In an event stream, non-JSON text can confuse it only until the next event.
+// position tracks server-sent event boundaries and JSON array nesting in a body. It counts only arrays inside a field's
+// value and ignores a top-level array. Text that isn't JSON can throw off the nesting depth, but in an event stream the
+// depth is reset at the next event.
 type position struct {
 	isEventStream bool
 	depth         int // array nesting depth, starting at the outermost array that is a field's value
@@ -28,7 +29,7 @@ func (p *position) advance(text []byte) (n int) {
 	for n < len(text) {
 		c := text[n]
 		n++
-		if !isSyntax[c] { // a run of other bytes has the same effect as its first one
+		if !isSyntax[c] { // skip the rest of a run of non-syntax bytes, since only the first matters
 			for n < len(text) && !isSyntax[text[n]] {
 				n++
 			}

@@ -38,7 +38,8 @@ func newFieldScanner(name string) fieldScanner {
 func (m *fieldScanner) search(part []byte, found *seenNumbers) {
 	m.readValue(part, found) // finish a field that started in an earlier chunk
 
-	// A name may span two chunks. For a name at the very start of this chunk, seam also supplies the preceding byte.
+	// A name may span two chunks, so first search the seam: the end of the previous chunk plus the start of this one.
+	// This also handles a name at the very start of this chunk, whose preceding byte must be checked for a backslash.
 	earlier := len(m.tail)
 	seam := append(m.tail, part[:min(len(part), len(m.name))]...) //nolint:gocritic // tail has the capacity, and is set below
 	firstNew := max(0, earlier-len(m.name)+1)                     // names that start earlier were already found
@@ -82,7 +83,8 @@ func (m *fieldScanner) beginValue(text []byte, found *seenNumbers) {
 	m.readValue(text, found)
 }
 
-// readValue continues parsing the current field until its number is complete, it proves not to be a number, or text runs out.
+// readValue continues parsing the current field's value. It stops at the end of the number, at the end of text, or when
+// the value turns out not to be a number.
 func (m *fieldScanner) readValue(text []byte, found *seenNumbers) {
 	for i := 0; i < len(text) && m.expects != nothing; i++ {
 		c := text[i]

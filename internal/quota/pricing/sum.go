@@ -9,12 +9,13 @@ import (
 
 // Search extracts the cost_field values from a body that arrives in chunks. It isn't safe for concurrent use.
 //
-// APIs put a model's tool calls, and any tool definitions echoed from the client, in array-valued fields. A number in
-// such an array therefore counts only if the same field has no number outside arrays, and it's never treated as a
-// running total.
+// A client may be able to plant a fake cost in the response. LLM APIs return the model's tool calls and echo the
+// client's tool definitions, both in array-valued fields. A number inside such an array therefore counts only if the
+// same field has no number outside arrays. It's never treated as a running total.
 //
-// Echoed input can also appear outside arrays, for example as defaults in a client's schema. So only the highest number
-// in each server-sent event counts, and only complete events can establish a running total.
+// Echoed input can also appear outside arrays, for example as defaults in a client's schema. To keep that from looking
+// like a running total, only the highest number in each server-sent event counts, and only complete events are
+// compared.
 type Search struct {
 	Numbers // the result for the whole sum
 
@@ -120,7 +121,7 @@ func (s *Search) total() (sum Numbers) {
 	}
 
 	sum.HasRisen = sum.HasRisen && repeatsAll
-	sum.IsCapped = sum.Highest > policy.MaxCost // discarding the sum instead would make the largest requests the cheapest
+	sum.IsCapped = sum.Highest > policy.MaxCost // cap the sum rather than ignore it, or the largest requests would be the cheapest
 	sum.Highest = min(sum.Highest, policy.MaxCost)
 	return sum
 }

@@ -26,7 +26,8 @@ func (c *call) find(total *ratelimit.Total) int {
 	return -1
 }
 
-// include returns the index of total, first adding it with its current floor if it's missing. usage may be nil.
+// include returns the index of total in the call, adding it if it's missing. A newly added total gets its Floor from
+// usage, which may be nil.
 func (c *call) include(total ratelimit.Total, usage Usage) int {
 	if position := c.find(&total); position >= 0 {
 		return position

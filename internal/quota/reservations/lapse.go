@@ -9,7 +9,8 @@ import (
 
 // This file detects reservations that expired while their requests were still in flight, which violates the package's guarantee.
 
-// safeAge is how long a reservation is guaranteed to last, given that the store rounds expiries down to the second.
+// safeAge is how long a reservation is guaranteed to last. It's a second less than the nominal lifetime because the
+// store rounds expiry times down.
 const safeAge = ratestore.ReservationLifetime - time.Second
 
 // HasLapsed reports whether a reservation was renewed or settled too late in the last two minutes. tr may be nil.
@@ -23,8 +24,8 @@ func (tr *Tracker) HasLapsed() bool {
 	return time.Since(tr.lapsedAt) < historyWindow
 }
 
-// noteAgeLocked records a lapse if the reservation may have expired. It's called after each renewal, and also before
-// settling, because a request can end while its renewal is still queued.
+// noteAgeLocked records a lapse if the reservation may have expired. It's called after each renewal. It's also called
+// before settling, to catch a request that ends while its overdue renewal is still queued.
 func (r *Reservation) noteAgeLocked() {
 	wasInStore := slices.ContainsFunc(r.shares, func(share Share) bool { return share.Until != 0 })
 	if wasInStore && time.Since(r.requestedAt) > safeAge {

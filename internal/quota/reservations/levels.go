@@ -9,14 +9,15 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// This file handles settling permits and token buckets. These settlements don't wait to piggyback on a later call,
-// because the client's next request may need the permit or refund at another gateway.
+// This file settles concurrency permits and token buckets. These settlements are sent immediately rather than
+// piggybacked on a later call. The client's next request may go to another gateway, which must already see the released
+// permit or the refund.
 
 // levelsTimeout is the longest that the end of a response is held back while its permits and buckets are settled.
 const levelsTimeout = 250 * time.Millisecond
 
-// bucketUntil is the placeholder Until for all bucket corrections, so that corrections to the same bucket are merged
-// like reservations with the same expiry.
+// bucketUntil is a placeholder for End.Until in bucket corrections, which have no expiry. Entries with the same total
+// and expiry are merged, so using one value merges all corrections to a bucket.
 const bucketUntil = -1
 
 // kindsOfShares reports whether the reservation still holds any permits and any quota shares.
@@ -83,9 +84,9 @@ func (e *ending) correction(bucket *Share) ratelimit.End {
 	return ratelimit.End{Until: bucketUntil, Amount: bucket.takenInStore(), Used: e.credits}
 }
 
-// appendCorrections appends the bucket corrections that couldn't be sent immediately. It skips short-period buckets
-// that the store never charged. Otherwise every request made during an outage would be charged when it ends, long after
-// those credits would have refilled.
+// appendCorrections appends the bucket corrections that couldn't be sent immediately. It skips a bucket if the store
+// never charged it for this request and its period is short. Otherwise the requests made during a store outage would
+// all be charged when the store recovers, long after their credits would have refilled.
 func (e *ending) appendCorrections(later []settlement, due time.Time) []settlement {
 	for i := range e.buckets {
 		bucket := &e.buckets[i]
@@ -96,6 +97,7 @@ func (e *ending) appendCorrections(later []settlement, due time.Time) []settleme
 	return later
 }
 
-// correctionTTL returns how long a bucket correction remains worth sending. A late charge ignores the refill since its
-// request, and this TTL limits that error to a tenth of the bucket. It returns 0 for other totals.
+// correctionTTL returns how long a bucket correction remains worth sending, or 0 if total isn't a bucket. A late
+// correction can overcharge, because the bucket would have regained some of those credits in the meantime. The TTL
+// limits that error to a tenth of the bucket.
 func correctionTTL(total *ratelimit.Total) time.Duration { return total.Level.Period / 10 }

@@ -20,7 +20,8 @@ const (
 )
 
 // nextRenewal returns the project's next renewal time after now. A project's reservations are renewed together so that
-// they share a call. Projects are staggered across the interval so that lock requests never queue behind all of them.
+// they share a call. Different projects renew at different times, so that a lock request never queues behind every
+// project's renewal.
 func nextRenewal(project uuid.UUID, now time.Time) time.Time {
 	offset := time.Duration(crc32.ChecksumIEEE(project[:])) * time.Microsecond
 	sinceLast := (time.Duration(now.UnixNano()) + offset) % renewalInterval
@@ -114,19 +115,22 @@ func (n *renewal) hasSpaceFor(shares []Share) bool {
 	return count <= maxTotals
 }
 
-// addLocked adds r to the renewal, which releases each share and reserves it again. Each total is sent with its current
-// floor. Otherwise a store that has lost its data would mistake the restored reservation for part of the usage in the
-// next request's floor.
+// addLocked adds r to the renewal, which releases each share and reserves it again.
 //
-// A request that has been sent is already recorded as usage. Its share of a request quota is settled instead, because
-// restoring it would count the request twice.
+// Each total is sent with its current Floor (the recorded usage), in case the store has lost its data. The store then
+// restores the reservation on top of that usage. If the Floor arrived only with the next request, the store would treat
+// the reservation as part of it and undercount.
+//
+// Once a request has been sent to the API, its share of a request quota is settled rather than renewed. The request is
+// already recorded as usage, so reserving it again would count it twice.
 func (n *renewal) addLocked(r *Reservation) {
 	part := renewalEntry{Reservation: r}
 	for _, share := range r.shares {
 		position := n.include(share.Total, r.usage)
 		end := ratelimit.End{Position: position, Until: share.Until, Amount: share.Total.Amount}
 
-		// Read isSent after the floor: if the floor includes this request, isSent is guaranteed to be set.
+		// Load isSent only after n.include has read the recorded usage. If that usage includes this request, isSent is
+		// then guaranteed to be set.
 		if share.Unit == limitdef.Requests && r.isSent.Load() {
 			end.Used = end.Amount
 		} else {
@@ -140,9 +144,11 @@ func (n *renewal) addLocked(r *Reservation) {
 	n.parts = append(n.parts, part)
 }
 
-// endRenewal records a renewal's result and unblocks the settlements waiting for it. at is the time on the store's clock.
+// endRenewal records a renewal's result and unblocks the settlements waiting for it. The at argument is the time of the
+// renewal on the store's clock.
 func (tr *Tracker) endRenewal(n *renewal, requestedAt, at time.Time, err error) {
-	// If the call's outcome is unknown, so is the reservations' expiry. Leave them to expire; the next renewal creates new ones.
+	// If the call's outcome is unknown, the reservations may have either the old expiry or the new one, so they can't
+	// be released. Leave them to expire; the next renewal creates new ones.
 	var until int64
 	if err == nil {
 		until = ratestore.ReservedUntil(at)

@@ -16,12 +16,15 @@ type Share struct {
 	Total ratelimit.Total // identifies the total and holds the reserved Amount
 	Until int64           // expiry in Unix time on the store's clock; 0 if the store may not hold the reservation
 
-	// Unit determines how much of the total the request consumes. For Requests, it consumes Amount once it's sent. For
-	// Credits, it consumes its actual cost. For other units, it consumes nothing.
+	// Unit determines how much of the total the request consumes:
+	//
+	//   - limitdef.Requests: Total.Amount, once the request is sent
+	//   - limitdef.Credits: the request's actual cost
+	//   - any other unit: nothing
 	Unit limitdef.Unit
 
 	PeriodEnd time.Time // credits charged from this time on count toward the next period
-	CanWait   bool      // true if enough quota is left to defer a settlement that only confirms Amount
+	CanWait   bool      // true if plenty of quota is left, so settling can be deferred if usage matches the reservation
 }
 
 func (s *Share) isPermit() bool { return s.Unit == limitdef.Permits }
@@ -41,8 +44,8 @@ type Reservation struct {
 	usage   Usage // may be nil
 	isSent  atomic.Bool
 
-	// buckets holds the token bucket shares, which need no renewal. Their Until only indicates whether the store
-	// charged the Amount.
+	// buckets holds the token bucket shares, which need no renewal. For these, Share.Until isn't an expiry: a nonzero
+	// value just means that the store charged the bucket.
 	buckets []Share
 
 	// The Tracker's mutex guards these fields.

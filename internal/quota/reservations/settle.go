@@ -25,15 +25,15 @@ type ending struct {
 	isLate         bool         // true if the credits may already be recorded as usage
 }
 
-// Settle replaces the reserved shares with the request's actual usage. If keepsPermits is set, the permits are held
-// until a later call. Each share is settled only once.
+// Settle replaces the reserved shares with the request's actual usage. If keepsPermits is set, the concurrency permits
+// are held until a later call to Settle. Each share is settled only once. ctx carries the request's trace.
 //
-// Call Settle before recording the credits as usage. Otherwise another request could raise the total to include them,
-// and they would be counted twice.
+// Call Settle before recording the credits as usage. Otherwise another request could raise the store's total to include
+// them, and Settle would then add them a second time.
 //
-// Settle may wait for an in-flight renewal and then for the store, each for up to the store's timeout. If keepsPermits
-// is false and it releases a permit or corrects a bucket, it waits at most levelsTimeout in total; see levels.go. ctx
-// carries the request's trace.
+// Settle may wait for an in-flight renewal and then for the store, each for up to the store's timeout. The wait is
+// shorter for a final call (keepsPermits is false) that releases a permit or corrects a bucket. Such a call returns
+// within levelsTimeout; see levels.go.
 func (r *Reservation) Settle(ctx context.Context, credits int64, keepsPermits bool) {
 	e := ending{credits: credits, buckets: r.takeBuckets(credits)}
 	hasPermit, hasQuota := r.kindsOfShares()
@@ -41,7 +41,7 @@ func (r *Reservation) Settle(ctx context.Context, credits int64, keepsPermits bo
 	isUrgent := endsLevel || (hasQuota && r.tracker.hasStoppedWaiting.Load())
 
 	switch {
-	case isUrgent && !keepsPermits: // only the final call may run in the background, so that none can overtake it
+	case isUrgent && !keepsPermits: // only the final settlement may run in the background, or a later one could overtake it
 		r.settleWithTimeout(ctx, e)
 	case endsLevel || hasQuota:
 		r.settle(ctx, &e, keepsPermits)
@@ -56,7 +56,8 @@ func (r *Reservation) settle(ctx context.Context, e *ending, keepsPermits bool) 
 		return
 	}
 
-	// Read stoppedWaiting after the floors: if they include the credits, the flag is guaranteed to be set.
+	// Load stoppedWaiting only after e.call has read the recorded usage. If that usage includes this request's credits,
+	// Settle must have returned, so the flag is guaranteed to be set.
 	c := e.call(r.usage)
 	if e.stoppedWaiting != nil && e.stoppedWaiting.Load() {
 		e.isLate = true
@@ -130,14 +131,15 @@ func (e *ending) call(usage Usage) (c call) {
 		position := c.include(share.Total, usage)
 		end := ratelimit.End{Position: position, Until: share.Until, Amount: share.Total.Amount}
 
-		// Credits not yet recorded as usage are added in full, even if the store has lost their reservation. If they
-		// may have been recorded already, they only replace the reservation.
+		// If the credits aren't recorded as usage yet, add them in full, even if the store has lost their reservation.
+		// If they may be recorded, the total may already include them. In that case, only mark what is still reserved
+		// as used.
 		switch {
 		case share.Unit != limitdef.Credits || e.isLate:
 			end.Used = e.used(share)
 		case e.at.Before(share.PeriodEnd):
 			c.totals[position].Used = e.credits
-		default: // credits are billed in the period in which they're charged
+		default: // the reservation's period has ended, so bill the credits to the next one
 			next := share.Total
 			next.Start = share.PeriodEnd
 			position = c.include(next, usage)
@@ -164,8 +166,8 @@ func (c *call) changesNothing() bool {
 	return len(c.ends) == 0
 }
 
-// forLater returns the settlements to queue for a later call. By then the credits will be recorded as usage, so the
-// floor will account for any cost above the reserved amount.
+// forLater returns the settlements to queue for a later call. They leave out any cost above the reserved amount. That
+// cost will be recorded as usage by then, and reaches the store through Total.Floor.
 func (e *ending) forLater(due time.Time) []settlement {
 	later := make([]settlement, 0, len(e.shares))
 	for i := range e.shares {

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	longestWait = 6 * time.Second        // reservation age at which a queued settlement is sent on its own
+	longestWait = 6 * time.Second        // a queued settlement gets its own call once its reservation is this old
 	retryDelay  = 500 * time.Millisecond // delay before retrying a call that the store definitely didn't apply
 
 	// maxWaiting caps the queued settlements across all projects; each project is also capped at maxTotals. Beyond
@@ -134,8 +134,8 @@ func (tr *Tracker) sendIfDueLocked(p *project, now time.Time) {
 		return
 	}
 
-	// Drop settlements whose reservations have expired, since they would have no effect. Buckets have no reservations,
-	// so their corrections last for at least correctionTTL.
+	// Drop settlements whose reservations have expired, since they would have no effect. A bucket correction doesn't
+	// depend on a reservation, so keep it for at least correctionTTL.
 	before := len(p.waiting)
 	p.waiting = slices.DeleteFunc(p.waiting, func(s settlement) bool {
 		return now.Sub(s.requestedAt) > max(ratestore.ReservationLifetime+tr.timeout, correctionTTL(&s.total))
@@ -153,7 +153,7 @@ func (tr *Tracker) sendIfDueLocked(p *project, now time.Time) {
 		tr.mu.Lock()
 		defer tr.mu.Unlock()
 		p.isSending = false
-		delayAll(p.waiting, time.Now()) // settlements stay queued during a suspension
+		delayAll(p.waiting, time.Now()) // back off if settlements are still queued, as they are while totals are suspended
 	})
 }
 

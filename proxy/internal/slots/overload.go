@@ -8,11 +8,12 @@ import (
 
 // The package comment explains the algorithm that this file implements.
 const (
-	wasteThreshold = 3  // recently wasted slots needed before any ages are marked risky
+	wasteThreshold = 3  // how many recent slots must be wasted before any request ages are marked risky
 	shrinkRatio    = 20 // each end of a range moves inward by the elapsed time divided by this
 )
 
-// learn records the outcome of a request that queued for its slot, and widens a risky range if needed.
+// learn records the outcome of a request that queued for its slot. If too many slots are being wasted, it widens the
+// range of request ages that count as risky.
 func (s *Slots) learn(slot Slot, outcome Outcome, now time.Time) {
 	age := now.Sub(slot.arrived)
 	isWasted := outcome == Lost && slot.wait > age/3
@@ -74,7 +75,8 @@ func (r *riskyRange) widen(more ages, now time.Time) {
 	r.widenedAt = now
 }
 
-// sharedRiskyRange is the upstream-wide risky range. It's learned from clients that had no backlog of their own.
+// sharedRiskyRange is the risky range for the whole upstream. A wasted slot widens it if the client had no backlog of
+// queued requests. Otherwise only that client's own range is widened.
 type sharedRiskyRange struct {
 	riskyRange
 

@@ -16,8 +16,9 @@ type queue struct {
 	waiting []waiter      // oldest first
 	risky   riskyRange    // applies only to this queue and is discarded with it
 
-	// skipUntil is a time before which every request in the queue is certain to remain risky. It's only an
-	// optimization: thousands of queues may be skipped for each slot.
+	// skipUntil is the earliest time at which a request in this queue could stop being risky. Until then, the queue can
+	// be skipped without looking at its requests. It's only an optimization: granting one slot may involve skipping
+	// thousands of queues.
 	skipUntil time.Time
 }
 
@@ -27,8 +28,8 @@ type waiter struct {
 	granted chan Slot // receives its slot, or the zero Slot if it was cancelled
 }
 
-// add inserts a request in arrival order. It doesn't always go last, because it may have waited for something else
-// since it arrived.
+// add inserts a request, keeping the queue sorted by time of arrival at the gateway. The new request doesn't always go
+// last, because something else may have delayed it on its way to the queue.
 func (q *queue) add(w waiter) {
 	q.waiting = slices.Insert(q.waiting, q.firstAfter(w.arrived), w)
 	q.skipUntil = time.Time{}
@@ -63,8 +64,8 @@ func (q *queue) oldestOutside(ranges [2]ages, now time.Time) int {
 		i = q.firstAfter(now.Add(-ranges[in].from))
 	}
 
-	// A request can only leave a range at the upper end. That end moves down more slowly than the request ages, so
-	// closing the gap takes at least margin/2.
+	// A request stops being risky when its age passes the range's upper end. The age rises in real time while the upper
+	// end falls more slowly, so the two can't meet in less than margin/2.
 	q.skipUntil = now.Add(margin / 2)
 	return -1
 }

@@ -54,7 +54,8 @@ func (s *Slots) Acquire(client netip.Addr, arrived time.Time, onCancel func(abor
 		return Slot{of: s, client: client}, true
 	}
 
-	// No slot is available to this client, so queue the request. Either grant or abort sends the result.
+	// No slot is available to this client, so queue the request. The result arrives on w.granted, from either s.grant
+	// or the abort function below.
 	w := waiter{arrived: arrived, granted: make(chan Slot, 1)}
 	q := s.queueOf(client)
 	q.add(w)
@@ -158,7 +159,7 @@ func (s *Slots) next(now time.Time) (*queue, int) {
 	return s.newest()
 }
 
-// newest is the fallback for next when all requests are risky. It picks the most recent eligible request.
+// newest picks the most recent request whose client may take a slot. Slots.next falls back to it when all requests are risky.
 func (s *Slots) newest() (chosen *queue, i int) {
 	for q := range s.inTurn {
 		isNewer := chosen == nil || q.lastArrival().After(chosen.lastArrival())
