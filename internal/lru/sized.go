@@ -21,7 +21,7 @@ type Sized[K comparable, V any] interface {
 // the cache.
 func NewSized[K comparable, V any](maxBytes int, bytesOf func(V) int, isObsolete func(V) bool) Sized[K, V] {
 	c := &sizedCache[K, V]{freeBytes: maxBytes, bytesOf: bytesOf, isObsolete: isObsolete}
-	c.entries, _ = simplelru.NewLRU(math.MaxInt, func(_ K, value V) { c.freeBytes += bytesOf(value) }) // the size is valid
+	c.entries, _ = simplelru.NewLRU(math.MaxInt, func(_ K, value V) { c.freeBytes += bytesOf(value) }) // can't fail: the size is positive
 	return c
 }
 
@@ -46,7 +46,7 @@ func (c *sizedCache[K, V]) Add(key K, value V) {
 		}
 	}
 
-	c.entries.Remove(key) // replacing a value wouldn't free its bytes
+	c.entries.Remove(key) // Add alone wouldn't call the eviction callback, which frees the old value's bytes
 	c.entries.Add(key, value)
 	c.freeBytes -= c.bytesOf(value)
 	for c.freeBytes < 0 {

@@ -12,16 +12,19 @@ func (f *Fleet) RevocationsDiffer(ctx context.Context) (bool, error) {
 	return revocationsDiffer(f.config.Describe().RevocationsDigest, others), err
 }
 
-// revocationsDiffer reports whether any gateway's digest differs from own. It ignores silent gateways and those running
-// 0.15.0 or older, which report no digest.
+// revocationsDiffer reports whether any other gateway's revocations digest differs from ours. It ignores silent
+// gateways. It also ignores gateways running 0.15.0 or older, which report no digest.
 func revocationsDiffer(own string, others []Gateway) bool {
 	return slices.ContainsFunc(others, func(g Gateway) bool {
 		return !g.Silent && g.RevocationsDigest != "" && g.RevocationsDigest != own
 	})
 }
 
-// recordDifference records when this gateway first saw differing revocations, and clears the time once they match.
-// Further changes don't reset it, because frequent updates would then hide a gateway that receives none of them.
+// recordDifference records when this gateway first saw that another gateway's revocations differ from its own. It
+// clears the time once they match.
+//
+// A policy update doesn't reset the time. If it did, frequent updates would make the difference always look recent,
+// even if one gateway received none of them.
 func (f *Fleet) recordDifference(others []Gateway) {
 	if revocationsDiffer(f.config.Describe().RevocationsDigest, others) {
 		f.differSince.CompareAndSwap(nil, new(time.Now().UTC().Truncate(time.Millisecond)))

@@ -14,12 +14,13 @@ func Read(ctx context.Context, from lists.Storage) ([]lists.Row, error) {
 	return from.Rows(ctx, listName, "")
 }
 
-// Add merges rows from another storage into the given one. It keeps each job's latest runs, so it's idempotent.
+// Add merges rows returned by [Read] into another storage. It keeps each job's latest runs, so adding the same rows
+// twice has no further effect.
 func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
 	parts := map[lists.Key]record{}
 	for _, row := range rows {
 		if r := parse(row.Value); r.isWatched() {
-			r.Start = runStart{} // the copy will never get this run's result and would assume that the worker died
+			r.Start = runStart{} // the target never gets this run's result, so its worker would seem to have died
 			parts[row.Key] = r
 		}
 	}

@@ -6,17 +6,19 @@ const (
 	// checkAhead is how long before expiry an unfinished run's lease is checked.
 	checkAhead = 3 * time.Second
 
-	// resultWait is how long a run's lock and mark must stay free before the run is considered failed. This gives a
-	// worker time to retry its report after an outage, and another gateway time to write a result it received.
+	// resultWait is how long a job's lock and success mark must both stay free before its run is considered failed. The
+	// wait lets a worker retry its report after an outage. It also lets another gateway write a result that it has
+	// already received.
 	resultWait = 10 * time.Second
 )
 
 // follower tracks a job's latest run to detect whether its worker dies.
 //
-// A missing result doesn't always mean a dead worker: the worker may have released the lock without reporting one. That
-// leaves no trace in the row, and after the fact a released lock looks like an expired one. The follower therefore
-// reads the lease shortly before each expiry. If it's already gone, it was released, regardless of which gateway or
-// version handled the release. Each new expiry is saved in the row for gateways that learn of the run later.
+// A missing result doesn't always mean a dead worker: the worker may have released the lock without reporting a result.
+// The job's row doesn't record such a release, and once the expiry time has passed, a released lock looks like an
+// expired one. The follower therefore reads the lease shortly before it's due to expire. If the lease is already gone,
+// it must have been released. This works regardless of which gateway or version handled the release. If the lease was
+// renewed, the new expiry is saved in the row for gateways that learn of the run later.
 //
 // If the next run starts before the follower finishes waiting for a result, [record.withStart] records the failure.
 //
@@ -27,7 +29,7 @@ type follower struct {
 	freeSince time.Time // when the expired lock was first seen free, on the local clock; zero if not yet
 }
 
-// isDue reports whether the job's lock and mark have to be read.
+// isDue reports whether it's time to read the job's lock and success mark.
 func (f follower) isDue(now time.Time) bool { return f.isOpen() && !now.Before(f.checkAt) }
 
 // withRow returns f updated from the job's row.
@@ -42,7 +44,8 @@ func (f follower) withRow(r record) follower {
 	return f
 }
 
-// observe updates f from leases that were read after the run started. It returns the failed run if it detects a failure, or nil.
+// observe updates f from the job's leases, which must have been read after the run started. It returns the run if it
+// has failed, and nil otherwise.
 func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 	if !f.isOpen() {
 		return nil
@@ -51,7 +54,7 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 	holder := l.running()
 	hasItsLease := holder != nil && !holder.StartedAt.After(f.StartedAt)
 	wasReleased := !hasItsLease && l.at.Before(f.ExpiresAt)
-	_, hasSucceeded := l.success() // there was no mark when the run began
+	_, hasSucceeded := l.success() // the run began without a success mark, so any mark is new
 
 	switch {
 	case wasReleased || hasSucceeded:
@@ -75,12 +78,13 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 	return failure
 }
 
-// recordFailedRead records that the job's leases couldn't be read. It restarts the wait for a result, since the worker
-// may be unable to report too.
+// recordFailedRead records that the job's leases couldn't be read. It restarts the wait for a result, because the same
+// outage may be keeping the worker from reporting one.
 func (f *follower) recordFailedRead(now time.Time) {
 	f.freeSince = time.Time{}
 
-	// Back off only after the lease expires. Until then, retrying on the next tick may still catch a release.
+	// Back off only after the lease expires. Until then, keep retrying on every tick, because only a read before the
+	// expiry can show that the lock was released.
 	if now.After(f.ExpiresAt) {
 		f.checkAt = now.Add(retryPause)
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// lockChoice reports whether a job's lock and mark should be read.
+// lockChoice reports whether a job's lock and success mark should be read.
 type lockChoice func(s status, now time.Time) bool
 
 func everyLock(status, time.Time) bool { return true }
@@ -37,8 +37,8 @@ func (w *Watcher) read(ctx context.Context, project uuid.UUID, needsLock lockCho
 	return w.updateView(ctx, found, asked, needsLock)
 }
 
-// checkDue rereads the rows of jobs that appear to have become overdue, since they most likely succeeded through
-// another gateway. It also checks runs whose leases are about to expire.
+// checkDue rereads the rows of jobs that appear to have become overdue. Usually such a job has reported a success to
+// another gateway, and our copy of its row is just stale. checkDue also checks runs whose leases are about to expire.
 func (w *Watcher) checkDue(ctx context.Context) error {
 	asked := time.Now()
 	w.mu.Lock()
@@ -59,9 +59,11 @@ func (w *Watcher) checkDue(ctx context.Context) error {
 	return nil
 }
 
-// updateView applies rows to the view. asked is when the rows were requested. It reads a job's lock and mark if
-// needsLock returns true or the job's follower is due. The only possible error is [ErrLocksUnread], in which case jobs
-// that were running are assumed to still be running.
+// updateView applies the given rows to the view. The asked argument is the time at which they were requested.
+//
+// It also reads a job's lock and success mark if needsLock returns true or the job's follower is due for a check. If
+// that read fails, jobs that were running are assumed to still be running, and it returns [ErrLocksUnread]. No other
+// error is possible.
 func (w *Watcher) updateView(ctx context.Context, found map[id]record, asked time.Time, needsLock lockChoice) error {
 	statuses := make(map[id]status, len(found))
 	var uncertain []id // jobs whose lock and mark have to be read
@@ -93,7 +95,7 @@ func (w *Watcher) updateView(ctx context.Context, found map[id]record, asked tim
 		if held, wasRead := current[job]; wasRead {
 			s.running = held.running()
 			if part, ok := held.success(); ok && s.learnsFrom(part) {
-				w.unsent.add(job, part, true) // save the success: the mark will expire, and the gateway that wrote it may have died
+				w.unsent.add(job, part, true) // the mark will expire, and its gateway may have died before updating the row
 			}
 		}
 		s.record = w.withUnsent(job, s.record)

@@ -9,9 +9,10 @@ import (
 
 // record is the stored form of a row. It also represents a "part": an update that has yet to be merged into a job's row.
 //
-// Older gateways drop PeriodSeconds and the failure reason when they rewrite a row. The period is then read from the
-// mark. If the mark has expired, the deadline is measured from the end of the last success, so it's never too early.
-// They also drop Start, which a [follower] restores.
+// Older gateways drop the failure reason, the Start field and PeriodSeconds when they rewrite a row. A [follower]
+// restores the Start field, and the period is recovered from the job's success mark. If the mark has expired, the
+// deadline is measured from the end of the last successful run rather than its start. That can make the deadline late,
+// but never early.
 type record struct {
 	FirstAttempt   time.Time `json:"first_attempt"`
 	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in an update that doesn't ask for the job to be watched
@@ -24,7 +25,7 @@ type record struct {
 	lastStart time.Time // start of the latest run in an update; not stored
 }
 
-// recordOf converts what a request revealed about a job into an update for its row.
+// recordOf converts the job information from a request into an update for the job's row.
 func recordOf(news middleware.JobNews) record {
 	r := record{FirstAttempt: stored(news.At), lastStart: stored(news.StartedAt)}
 	if news.Begins {
@@ -53,12 +54,12 @@ func recordOf(news middleware.JobNews) record {
 // stored normalizes t to the zone and precision used in rows.
 func stored(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
 
-// parse decodes a row. It returns the zero record if the row is missing or corrupt, and the job's next run rewrites it.
+// parse decodes a row. If the row is missing or corrupt, it returns the zero record. The job's next run then writes a fresh row.
 func parse(value []byte) (r record) {
 	if json.Unmarshal(value, &r) != nil {
 		return record{}
 	}
-	return r.reconciled() // an older gateway may have added a result
+	return r.reconciled() // an older gateway may have added a result without reconciling the row
 }
 
 func (r record) encode() []byte {
@@ -68,8 +69,8 @@ func (r record) encode() []byte {
 
 func (r record) isWatched() bool { return r.OverdueSeconds > 0 }
 
-// with returns r merged with other. Merging is idempotent and order-independent, except that a dead worker's run isn't
-// recorded as failed once a later run has a result.
+// with returns r merged with other. Merging is idempotent. The order of merges matters in only one case: a run whose
+// worker died isn't recorded as failed if a later run's result was merged first.
 func (r record) with(other record) record {
 	if r.FirstAttempt.IsZero() || other.FirstAttempt.Before(r.FirstAttempt) {
 		r.FirstAttempt = other.FirstAttempt
@@ -83,7 +84,8 @@ func (r record) with(other record) record {
 	}
 	r.LastFailure = laterFailure(r.LastFailure, other.LastFailure)
 
-	// A period derived from a mark can be too long, so prefer the shorter period for the same run.
+	// If both records have a period for the same run, keep the shorter one. The longer one may have been derived from
+	// the success mark, which can overestimate it.
 	isSameSuccess := !endsLater(r.LastSuccess, other.LastSuccess)
 	hasBetterPeriod := other.PeriodSeconds > 0 && (r.PeriodSeconds == 0 || other.PeriodSeconds < r.PeriodSeconds)
 	switch {
@@ -96,7 +98,8 @@ func (r record) with(other record) record {
 	return r.withStart(other.Start).reconciled()
 }
 
-// learnsFrom reports whether part has a later success than r or a more accurate period for the same one.
+// learnsFrom reports whether the update tells r something new: either a later successful run, or a more accurate period
+// for the same run.
 func (r record) learnsFrom(part record) bool {
 	merged := r.with(part)
 	return merged.LastSuccess != r.LastSuccess || merged.PeriodSeconds != r.PeriodSeconds
@@ -105,11 +108,12 @@ func (r record) learnsFrom(part record) bool {
 // endsLater reports whether a ends after b. A nil run is treated as the earliest.
 func endsLater(a, b *Run) bool { return a != nil && (b == nil || a.EndedAt.After(b.EndedAt)) }
 
-// deadline returns the time at which the job becomes overdue, unless it's running then.
+// deadline returns the time at which the job becomes overdue. A run in progress can extend it; see latestDeadline.
 func (r record) deadline() time.Time {
-	// The default overdue time is three times the period, and the period is half of --every. The default is measured
-	// from the start of the last success, and a custom overdue time from its end. Clients round both numbers up to
-	// whole seconds, so the division rounds up too.
+	// The default overdue time is measured from the start of the last successful run, but a custom one is measured from
+	// its end. The row doesn't say which kind it has, so recognize the default by its value: three times the period,
+	// where the period is half of --every. The division rounds up because clients round both numbers up to whole
+	// seconds.
 	isDefault := (r.OverdueSeconds+2)/3 == r.PeriodSeconds
 	switch {
 	case r.LastSuccess == nil:
@@ -132,7 +136,7 @@ type status struct {
 	suspended bool
 }
 
-// row returns the job's Row as of now. A run that started before the deadline extends it.
+// row returns the job's Row at the given time. If the current run started before the deadline, the deadline is extended.
 func (s status) row(job id, now time.Time) Row {
 	row := Row{
 		Project: job.project, Name: job.name, Running: s.running, Suspended: s.suspended,
@@ -146,12 +150,13 @@ func (s status) row(job id, now time.Time) Row {
 	return row
 }
 
-// dependsOnLock reports whether the job's lock or its mark could change its state or its deadline.
+// dependsOnLock reports whether reading the job's lock and success mark could change the job's state or deadline.
 func (s status) dependsOnLock(now time.Time) bool {
 	mayBeFalseAlarm := s.row(id{}, now).State != OK && now.Before(s.latestDeadline())
 
-	// If the row lacks the period, the mark may have it. The period matters only if it's a third of the overdue time
-	// (see deadline), in which case the mark also expires after that long.
+	// If the row lacks the period, it may be possible to get it from the success mark. The period affects the deadline
+	// only if it's a third of the overdue time; see the deadline method. A mark lasts for one period, so there is no
+	// point in reading it once a third of the overdue time has passed.
 	lacksPeriod := s.LastSuccess != nil && s.PeriodSeconds == 0
 	markMayHaveIt := lacksPeriod && now.Sub(s.LastSuccess.EndedAt) < s.overdue()/3
 	return mayBeFalseAlarm || markMayHaveIt

@@ -29,7 +29,8 @@ func (s runStart) with(other runStart) runStart {
 }
 
 // wasTakenOverBy reports whether the run's lease expired without being released and another worker started the next
-// run. A matching lock token means the same worker, since a client reacquires an expired lease to report its result.
+// run. If both runs have the same lock token, there was no takeover: the same worker reacquired its expired lock to
+// report its result.
 func (s runStart) wasTakenOverBy(next runStart) bool {
 	hasExpired := s.isOpen() && !next.StartedAt.Before(s.ExpiresAt)
 	isSameWorker := s.Owner != "" && s.Owner == next.Owner
@@ -44,7 +45,8 @@ func (s runStart) asFailure() *Run {
 // isPresumed reports whether the failure was inferred from a missing result. It returns false if r is nil.
 func (r *Run) isPresumed() bool { return r != nil && r.Reason == reasonNoResult }
 
-// laterFailure returns the later of two failures, except that a worker's report overrides a presumed failure of its run.
+// laterFailure returns the later of two failures. There is one exception: a failure that the worker reported always
+// replaces one that was only presumed for the same run.
 func laterFailure(a, b *Run) *Run {
 	corrects := func(reported, presumed *Run) bool {
 		return presumed.isPresumed() && reported != nil && !reported.isPresumed() && !reported.StartedAt.Before(presumed.StartedAt)
@@ -56,9 +58,10 @@ func laterFailure(a, b *Run) *Run {
 	return a
 }
 
-// withStart returns r with the later of r.Start and other. If the later run took over the lock and r has no result for
-// the earlier one, the earlier run is recorded as failed. A [follower] would miss this case because it waits for the
-// lock to stay free.
+// withStart returns r with its Start field set to the later of two runs: r.Start and the given one.
+//
+// If the later run took over the lock and r has no result for the earlier run, the earlier run is recorded as failed. A
+// [follower] would miss that failure, because it only reports one after the lock has stayed free for a while.
 func (r record) withStart(other runStart) record {
 	earlier := r.Start
 	if other.StartedAt.Before(earlier.StartedAt) {
@@ -75,13 +78,15 @@ func (r record) withStart(other runStart) record {
 	return r
 }
 
-// reconciled returns r made consistent with its results. It closes an open run that has ended, and drops a presumed
-// failure if that run succeeded. After an outage, a worker can report success even though its lease expired.
+// reconciled returns r made consistent with its last success and last failure. If the run in r.Start has a result, that
+// run is marked as ended. If a run that was presumed to have failed actually succeeded, the failure is dropped. That
+// can happen after an outage, when a worker reports success even though its lease expired.
 func (r record) reconciled() record {
 	success := r.LastSuccess
 	failure := r.LastFailure
 
-	// Compare a failure's start time, because a worker that lost the lock may finish after its successor has started.
+	// For a failure, compare the start time rather than the end time. An earlier worker that lost the lock may fail
+	// after this run has started, and that must not end this run.
 	hasFailed := failure != nil && !failure.StartedAt.Before(r.Start.StartedAt)
 	hasSucceeded := success != nil && !success.EndedAt.Before(r.Start.StartedAt)
 	if hasFailed || hasSucceeded {

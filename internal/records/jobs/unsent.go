@@ -19,7 +19,8 @@ func newUnsentParts() unsentParts {
 	return unsentParts{parts: map[id]record{}, sizes: map[uuid.UUID]int{}}
 }
 
-// add queues an update. It returns false if the queue is full, but always accepts updates for jobs that have a row.
+// add queues an update and reports whether it was accepted. If the queue is full, it accepts updates only for jobs that
+// already have a row or a pending update.
 func (u *unsentParts) add(job id, part record, hasRow bool) bool {
 	old, known := u.parts[job]
 	if !known {
@@ -33,7 +34,7 @@ func (u *unsentParts) add(job id, part record, hasRow bool) bool {
 	return true
 }
 
-// sent removes an update that was written, unless it has changed since.
+// sent removes a job's pending update after it has been written. If the update changed during the write, it stays pending.
 func (u *unsentParts) sent(job id, part record) {
 	if u.parts[job] == part {
 		u.remove(job)

@@ -32,7 +32,7 @@ type id struct {
 func (i id) key() lists.Key { return lists.Key{Group: i.project.String(), Name: i.name} }
 
 func idOf(key lists.Key) id {
-	project, _ := uuid.Parse(key.Group) // only this package writes the list
+	project, _ := uuid.Parse(key.Group) // can't fail: only this package writes the list
 	return id{project, key.Name}
 }
 
@@ -47,7 +47,8 @@ func nameOf(keyID string) string {
 	return fmt.Sprintf("%s…%.8x", strings.ToValidUTF8(start, ""), sha256.Sum256([]byte(keyID)))
 }
 
-// details describe one use of a key. They can differ between uses: two tokens may share an id, and a reload may revoke one.
+// details holds a key's properties at the time of one use. They can differ between uses, because two tokens may share a
+// key id and a policy reload may revoke the key.
 type details struct {
 	Role            auth.Kind `json:"role"`
 	Permissions     []string  `json:"permissions,omitempty"` // read-only
@@ -81,12 +82,12 @@ func (d *details) equal(other *details) bool {
 
 // record holds either a stored row or uses that have yet to be merged into one. The zero record has no uses.
 type record struct {
-	details             // from the last use, ignoring outdated copies of the key; see isOldCopy
+	details             // from the last use, unless that use sent an outdated copy of the key; see isOldCopy
 	FirstUsed time.Time `json:"first_used"`
 	LastUsed  time.Time `json:"last_used"`
 }
 
-// parse decodes a row. It returns the zero record if the row is missing or corrupt, and the key's next use rewrites it.
+// parse decodes a row. If the row is missing or corrupt, it returns the zero record. The key's next use then writes a fresh row.
 func parse(value []byte) (r record) {
 	if json.Unmarshal(value, &r) != nil {
 		return record{}
@@ -102,16 +103,19 @@ func (r record) encode() []byte {
 	return value
 }
 
-// isOldCopy reports whether r's key was already expired when last used and other has a later expiry. That means that
-// the key was renewed under the same id but a client is still sending the old copy. It's always false for an issued
-// key, where an earlier expiry means that the expiry was brought forward.
+// isOldCopy reports whether r describes an outdated copy of a key that was renewed under the same id. That is the case
+// if r's key had already expired when it was last used, and the other record has a later expiry.
+//
+// It always returns false for a key issued by the registry. For such a key, an earlier expiry means that its lifetime
+// was shortened.
 func (r record) isOldCopy(key id, other record) bool {
 	wasExpired := !r.ExpiresAt.IsZero() && !r.LastUsed.Before(r.ExpiresAt)
 	lastsLonger := other.ExpiresAt.IsZero() || other.ExpiresAt.After(r.ExpiresAt)
 	return wasExpired && lastsLonger && !other.LastUsed.IsZero() && !issuedkey.IsID(key.name)
 }
 
-// detailsAfter returns the details to show for a key, given its earlier uses in r and its more recent ones in later.
+// detailsAfter returns the details to show for a key. The receiver holds the key's earlier uses, and the later argument
+// holds its more recent ones.
 func (r record) detailsAfter(key id, later record) details {
 	if !later.isOldCopy(key, r) {
 		return later.details

@@ -14,10 +14,12 @@ import (
 // RecentUse is how long a revoked or expired key is shown as "still tried" after its last request.
 const RecentUse = 7 * 24 * time.Hour
 
-// unconfirmed is the state of a key that may still work. It avoids the word "revoked", which scripts look for.
+// unconfirmed is the state of a revoked key that may still work on another gateway. The text avoids the word "revoked",
+// because scripts take that word to mean that the key no longer works.
 const unconfirmed = "revocation unconfirmed"
 
-// Row describes a key as of its last use, or a revoked id that its project hasn't used. It's an element of /keys.
+// Row is one entry in the /keys response. It describes either an API key as of its last use, or a revoked key id that
+// its project has never used.
 type Row struct {
 	Project
 	KeyID       string     `json:"key_id"`
@@ -29,7 +31,7 @@ type Row struct {
 	Revoked     bool       `json:"revoked"`
 	StillTried  bool       `json:"still_tried"` // used after being revoked
 	OldSecret   bool       `json:"old_secret"`
-	UsedBy      []Project  `json:"used_by,omitempty"` // for an unused id, some other projects that have a key with this id
+	UsedBy      []Project  `json:"used_by,omitempty"` // if this project never used the key id, some projects that did
 
 	Denied bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so the key gets 403
 
@@ -117,7 +119,8 @@ func (r Row) stateWithoutUse() string {
 	return state + " in this project; used by " + strings.Join(others, ", ")
 }
 
-// sortRows orders rows by project and id. That puts a misspelled id near the right one.
+// sortRows orders rows by project and key id. If an operator misspells an id when revoking it, that row then appears
+// near the intended key.
 func sortRows(rows []Row) {
 	slices.SortFunc(rows, func(a, b Row) int {
 		return cmp.Or(strings.Compare(a.ProjectName, b.ProjectName), id{a.ProjectID, a.KeyID}.compare(id{b.ProjectID, b.KeyID}))

@@ -11,18 +11,19 @@ const LongestWait = 2 * time.Second
 
 var errClosed = errors.New("it is closed")
 
-// waiters are the callers of WriteAndWait whose lines are in one group. They share a timer, which the first one starts.
+// waiters represents the WriteAndWait callers whose lines are in one group. They share a timer, which starts when the
+// first caller arrives.
 type waiters struct {
 	timeout *time.Timer
 	done    chan struct{}
 	err     error // why the group wasn't written in time; set before done is closed
 }
 
-// WriteAndWait is like Write, but blocks until the line is written, for at most LongestWait. If it times out, the line
+// WriteAndWait is like Write, but blocks until the line is written or LongestWait has passed. If it times out, the line
 // stays in the queue.
 //
-// After a timeout, calls fail immediately without queuing their line until the log recovers. This keeps callers from
-// piling up behind a broken log and saves queue space for other lines.
+// After a timeout, later calls fail immediately and don't queue their lines. This lasts until the log recovers. It
+// keeps callers from piling up behind a broken log and saves queue space for other lines.
 func (q *Queue) WriteAndWait(line []byte) error {
 	w, err := q.addAwaited(line)
 	if err != nil {
@@ -88,8 +89,11 @@ func (w *waiters) end(err error) {
 	close(w.done)
 }
 
-// letOthersJoin yields to other goroutines if the next group has a waiter and can still accept lines. Sleeping would
-// delay the waiter too much, but without yielding, a busy program would make a system call for nearly every line.
+// letOthersJoin yields the processor so that other goroutines can add their lines to the next group. It does so only if
+// a caller is waiting for that group and the group can still accept lines.
+//
+// Without the yield, a busy program would make a system call for nearly every line. Sleeping would batch lines too, but
+// would delay the waiting caller too much.
 func (q *Queue) letOthersJoin() {
 	q.mu.Lock()
 	isOpen := len(q.groups) == 1 && q.groups[0].waiters != nil

@@ -1,8 +1,8 @@
 // Package deadline provides a context that expires at a fixed time and can't be canceled.
 //
 // A store must return soon after its caller's context is done. An ordinary context can be canceled at any moment, so
-// one goroutine has to watch it while another talks to the server. With this context, the store knows how much time it
-// has and can do the work on the caller's goroutine.
+// the store needs two goroutines: one watches the context while the other talks to the database. With this package's
+// context, the store knows in advance how much time it has and can do the work on the caller's goroutine.
 package deadline
 
 import (
@@ -51,7 +51,8 @@ func (f *fixedContext) Err() error {
 
 func (*fixedContext) Value(any) any { return nil }
 
-// AfterFunc is used by package context, which would otherwise start a goroutine for each derived context.
+// AfterFunc is called by the standard context package when a context is derived from this one. Without this method,
+// that package would start a goroutine for each derived context.
 func (f *fixedContext) AfterFunc(call func()) (stop func() bool) {
 	return context.AfterFunc(f.withTimer(), call)
 }
