@@ -16,8 +16,8 @@ func (c Config) serveReady(w http.ResponseWriter, r *http.Request) {
 	writeHealth(w, err, c.Problems())
 }
 
-// writeHealth responds with 200 if err is nil and 503 otherwise. The "warning" field lists the problem titles, except
-// for the problem that err already reports.
+// writeHealth responds with 200 if err is nil and 503 otherwise. The "warning" field lists the titles of the problems.
+// If err describes one of those problems, its title isn't repeated there.
 func writeHealth(w http.ResponseWriter, err error, problems []health.Problem) {
 	status := http.StatusOK
 	body := map[string]string{"status": "ok"}

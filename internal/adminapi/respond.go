@@ -21,7 +21,7 @@ func Respond(w http.ResponseWriter, status int, body any) {
 	_, _ = w.Write(jsonline.Encode(body)) // the client may have disconnected
 }
 
-// Refuse writes an error response. text is a human-readable sentence. code is machine-readable and is omitted if empty.
+// Refuse writes an error response with a human-readable sentence and a machine-readable code. An empty code is omitted.
 func Refuse(w http.ResponseWriter, status int, code, text string) {
 	body := map[string]string{"error": text}
 	if code != "" {

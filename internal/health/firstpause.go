@@ -4,7 +4,7 @@ import "context"
 
 // FirstPauser is implemented by store components that may temporarily refuse to grant locks when the store is new.
 type FirstPauser interface {
-	// InFirstPause reports whether locks are paused only because the store is new and therefore indistinguishable from
-	// one that lost its data. It returns false if any part of the store may have lock holders.
+	// InFirstPause reports whether the store is withholding locks only because it's new. A new store pauses because it
+	// looks the same as one that has lost its data. The result is false if any part of the store may have lock holders.
 	InFirstPause(ctx context.Context) bool
 }

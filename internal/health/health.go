@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// separator joins the title and the details, so a title must not contain it.
+// separator joins a problem's title and details. A title must not contain it, or the two couldn't be split again.
 const separator = ": "
 
 // Problem describes one thing that is wrong. Use the methods of [Kind] to create one. /gateways lists these in its

@@ -10,9 +10,10 @@ const (
 	Info     Severity = "info" // routine, like a customer reaching its quota
 )
 
-// Notice tells an operator about one problem across all affected gateways. /notices returns a list of them. Notices
-// from 0.7.0 have Text but not the separate fields that it combines. The field comments are published in
-// docs/reference/problems.md.
+// Notice tells an operator about one problem across all affected gateways. /notices returns a list of them. A 0.7.0
+// gateway sets the Text field but not Cause, Also, Meanwhile or Advice.
+//
+// The field comments are published in docs/reference/problems.md.
 type Notice struct {
 	Severity Severity `json:"severity"`          // one of critical, warning or info
 	Kind     string   `json:"kind"`              // one word that groups notices in the console, like Job

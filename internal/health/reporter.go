@@ -1,7 +1,7 @@
 package health
 
-// Reporter is implemented by stores that detect problems that emerge only over several requests and so don't show up in
-// any single error.
+// Reporter is implemented by stores that track their own problems. Such problems become apparent only over several
+// requests, so no single request's error reveals them.
 type Reporter interface {
 	// Problems returns the current problems. It does no I/O.
 	Problems() []Problem

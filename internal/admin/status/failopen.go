@@ -28,8 +28,8 @@ func (f finding) countsInStore(g fleet.Gateway) bool {
 	return g.RateLimitStore == "" && slices.Contains(f.gateways, g.Name)
 }
 
-// failsOpen reports whether any project has a store-backed limit that goes unenforced during an outage. Concurrency
-// limits and token buckets are excluded because each gateway keeps enforcing them locally.
+// failsOpen reports whether any project has a limit that goes unenforced during a store outage. It ignores concurrency
+// limits and token buckets because each gateway keeps enforcing them locally.
 func failsOpen(p *policy.Policy) bool {
 	projects := p.IDs()
 	if !p.DeniesUnlisted() {

@@ -9,15 +9,17 @@ import (
 	"github.com/project-locks/gateway/internal/adminapi"
 )
 
-// The summary is cached for cacheFactor times as long as it took to compute, so an open overview page costs about 2% of a core.
+// The summary's cache TTL is the time it took to compute, multiplied by cacheFactor. Recomputing it for an open
+// overview page therefore uses about 2% of a CPU core.
 const (
 	cacheFactor = 50
 	minCacheTTL = 10 * time.Second
 	maxCacheTTL = time.Minute
 )
 
-// Failures caches the one-sentence summary of recent failures shown by the overview page and "gateway status". The
-// summary isn't a notice because a busy API always has some failures. Failures is safe for concurrent use.
+// Failures caches a one-sentence summary of recently failed requests, which the overview page and "gateway status"
+// show. Unlike a notice, the summary doesn't indicate a problem: a busy API always has some failures. The type is safe
+// for concurrent use.
 type Failures struct {
 	read func(context.Context) (string, error)
 
@@ -29,8 +31,8 @@ type Failures struct {
 // NewFailures returns a Failures that gets its sentence from read.
 func NewFailures(read func(context.Context) (string, error)) *Failures { return &Failures{read: read} }
 
-// Sentence returns the summary. It returns "" if few requests failed or the history can't be read; the latter is
-// reported by a notice.
+// Sentence returns the summary, or "" if few requests failed. It also returns "" if the audit history can't be read,
+// since a separate notice reports that error.
 func (f *Failures) Sentence(ctx context.Context) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -38,12 +40,12 @@ func (f *Failures) Sentence(ctx context.Context) string {
 		return f.sentence
 	}
 
-	// Other callers may be waiting, so finish the read even if this one cancels.
+	// Other callers may be waiting for the result, so finish the read even if this caller's context is canceled.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readTimeout)
 	defer cancel()
 
 	began := time.Now()
-	f.sentence, _ = f.read(ctx) // cache "" on error too, to avoid adding load to a failing history
+	f.sentence, _ = f.read(ctx) // cache "" on error too, so that retries don't add load to a failing server
 	f.expires = time.Now().Add(min(max(cacheFactor*time.Since(began), minCacheTTL), maxCacheTTL))
 	return f.sentence
 }

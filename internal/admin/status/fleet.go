@@ -12,15 +12,15 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-// silenceCriticalFor is how long a silent gateway counts as critical after its last report. This is long enough for a
-// check that runs every five minutes to see it once. It then becomes a warning, since the gateway is probably gone for
-// good.
+// silenceCriticalFor is how long after a gateway's last report its silence is treated as critical. This is long enough
+// for a monitoring check that runs every five minutes to catch it. After that, the notice is downgraded to a warning,
+// since the gateway is probably gone for good.
 const silenceCriticalFor = 6 * time.Minute
 
 // Fleet is a snapshot of the gateway list.
 type Fleet struct {
 	Gateways []fleet.Gateway
-	Problem  error // why other gateways may be missing
+	Problem  error // error from reading the list; if set, other gateways may be missing
 
 	Reporting int      // number of gateways that aren't silent
 	Versions  []string // distinct versions of the reporting gateways
@@ -43,8 +43,8 @@ func (s *Status) Fleet(ctx context.Context) (f Fleet) {
 	return f
 }
 
-// Failing returns a notice for each route, instance and issuer that is failing on any gateway, without hiding any
-// behind their causes.
+// Failing returns a notice for each route, upstream instance and token issuer that is failing on any gateway. Unlike
+// [Status.Read], it gives a failure its own notice even if another problem may have caused it.
 func (f Fleet) Failing() []health.Notice {
 	ofEdge := []*health.Kind{health.RouteFailing, health.InstanceFailing, health.KeysUnread}
 	failing := slices.DeleteFunc(f.reported(), func(found finding) bool { return !slices.Contains(ofEdge, found.Kind()) })
@@ -62,7 +62,7 @@ func (f Fleet) reported() (found []finding) {
 		for _, instance := range g.Instances {
 			problems = append(problems, problemOf(instance))
 		}
-		for _, issuer := range g.Issuers { // 0.5.0 gateways don't report these as problems
+		for _, issuer := range g.Issuers { // a 0.5.0 gateway doesn't include failing issuers in g.Problems
 			problems = append(problems, issuer.Problem())
 		}
 		for _, warning := range g.SettingWarnings() {
@@ -81,7 +81,8 @@ func problemOf(instance fleet.Instance) health.Problem {
 
 // silences returns a finding for each gateway that has stopped reporting.
 func (f Fleet) silences() (found []finding) {
-	// A name can have several rows, for example after container crashes. Sort the newest first so that it takes precedence.
+	// The same gateway name can appear several times, for example after a container crashes. Sort the newest report
+	// first, because mergeFindings keeps the first finding for each name.
 	silent := slices.DeleteFunc(slices.Clone(f.Gateways), func(g fleet.Gateway) bool { return !g.Silent })
 	slices.SortStableFunc(silent, func(a, b fleet.Gateway) int { return b.Reported.Compare(a.Reported) })
 	for _, g := range silent {

@@ -26,7 +26,7 @@ func (f finding) notice(reporting int) health.Notice {
 		n.Title = capitalized(n.Title)
 	}
 
-	if n.Cause == "" { // the title says it all
+	if n.Cause == "" { // there is no cause to show, so list the gateways in the title
 		n.Title += f.where(reporting)
 	} else {
 		n.Cause += f.where(reporting)
@@ -42,7 +42,7 @@ func (f finding) notice(reporting int) health.Notice {
 	return n
 }
 
-// title returns the notice's title, which may say more than the problem's.
+// title returns the notice's title, which may be more specific than the problem's title.
 func (f finding) title() string {
 	if pattern := f.Kind().NoticeTitle; pattern != "" && f.Subject != "" {
 		return strings.Replace(pattern, "%s", f.Subject, 1)
@@ -58,7 +58,7 @@ func (f finding) where(reporting int) string {
 	return " (at " + strings.Join(f.gateways, ", ") + ")"
 }
 
-// alsoFailing names the problems that the finding hides, if there are any.
+// alsoFailing returns a sentence listing the problems that f hides, or "" if there are none to list.
 func (f finding) alsoFailing() string {
 	var parts []string
 	for _, p := range f.replaced {

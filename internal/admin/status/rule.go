@@ -18,7 +18,7 @@ type finding struct {
 	liftsLimits bool // true if this problem, or one that it hides, lets requests bypass rate limits
 
 	gateways []string         // affected gateways; empty for problems not tied to a gateway, like a failed job
-	replaced []health.Problem // problems that it hides
+	replaced []health.Problem // problems that this one hides because it may have caused them
 }
 
 // at returns the problems of one gateway as findings.
@@ -38,8 +38,8 @@ func (f finding) severity() health.Severity {
 
 var severities = []health.Severity{health.Critical, health.Warning, health.Info}
 
-// withoutConsequences hides each problem behind the first problem on the same gateway that could have caused it. A
-// hidden problem can't hide others.
+// withoutConsequences hides each problem that could have been caused by another problem on the same gateway. The hidden
+// problem is added to the "replaced" list of its first possible cause. A hidden problem can't hide others.
 func withoutConsequences(all []finding) (shown []finding) {
 	slices.SortStableFunc(all, func(a, b finding) int { return health.Compare(a.Problem, b.Problem) })
 
@@ -82,7 +82,8 @@ func mergeFindings(all []finding) (distinct []finding) {
 	return distinct
 }
 
-// notices merges the findings and returns their notices, most urgent first. reporting is the number of reporting gateways.
+// notices merges the findings and returns their notices, most urgent first. The reporting argument is the number of
+// gateways that are still sending reports.
 func notices(all []finding, reporting int) (list []health.Notice) {
 	all = mergeFindings(all)
 	slices.SortStableFunc(all, func(a, b finding) int {

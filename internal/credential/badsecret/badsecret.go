@@ -1,5 +1,5 @@
 // Package badsecret detects signing secrets that look like configuration mistakes and defines the warnings for them.
-// These secrets remain in effect because keys may have been signed with them.
+// The gateway still accepts such a secret, because keys in use may have been signed with it.
 package badsecret
 
 import (

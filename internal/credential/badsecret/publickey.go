@@ -17,8 +17,8 @@ var (
 	privatePart = regexp.MustCompile(`PRIVATE KEY-----|[{,][\s\\"']*[dk]` + colon + `[\w+/-]`)
 
 	// keyInfo matches the start of a hex-encoded SubjectPublicKeyInfo (RFC 5280): two nested sequences followed by the
-	// OID for RSA, ECDSA or EdDSA. It matches only the start because each line of a PEM body is treated as a separate
-	// secret.
+	// OID for RSA, ECDSA or EdDSA. The rest of the key may be missing from the input, because each line of a PEM body
+	// is treated as a separate secret.
 	keyInfo = regexp.MustCompile(`^30(..|81..|82....)30..06(092a864886f70d0101|072a8648ce3d0201|032b657[01])`)
 )
 

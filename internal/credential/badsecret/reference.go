@@ -4,7 +4,7 @@ import "regexp"
 
 const (
 	pathStart = `(@?(~|\.\.?)?/|[A-Za-z]:[\\/]+|[a-z]{3,}/)`
-	word      = `([a-z\d]+|[A-Z\d]+|([A-Z]?[a-z]{3,})+\d*)` // random text switches case more often than this allows
+	word      = `([a-z\d]+|[A-Z\d]+|([A-Z]?[a-z]{3,})+\d*)` // excludes random text, which switches case more often than words do
 )
 
 var (

@@ -15,12 +15,16 @@ const (
 	MaxAdopted = 8 << 10 // same limit as for any other credential
 )
 
-// AdoptedMark is stored in place of an adopted key's last four characters and is the only thing that marks the key as
-// adopted in the registry. 0.7.0 preserves it when rewriting a key, whereas it would drop a new field.
+// AdoptedMark identifies an adopted key in the registry. It's stored in the field that normally holds the key's last
+// four characters. There is no dedicated field for this, because a 0.7.0 gateway drops unknown fields when it rewrites
+// a key.
 const AdoptedMark = "****"
 
-// Form is a credential's format, which determines how it's verified. The registry sees only the hash of an adopted
-// key. If a hash match were enough, a registry manager could take over a signed credential or revive a revoked one.
+// Form is a credential's format, which determines how the credential is verified.
+//
+// Keys are adopted by hash, so the registry can't tell what kind of credential it's adopting. If the gateway accepted
+// any matching hash regardless of form, a registry manager could take over a signed credential, or revive a revoked
+// one, by adopting its hash.
 type Form int
 
 // Credential forms.
@@ -47,8 +51,8 @@ func FormOf(credential []byte) Form {
 	return Adoptable
 }
 
-// isToken reports whether credential has three dot-separated parts, the first of which is base64-encoded JSON. This
-// covers every token that package auth can verify but excludes keys that just happen to contain two dots.
+// isToken reports whether credential has three dot-separated parts, the first of which is base64-encoded JSON. Every
+// token that the auth package can verify passes this test. A key that just happens to contain two dots doesn't.
 func isToken(credential []byte) bool {
 	if bytes.Count(credential, []byte(".")) != 2 {
 		return false
@@ -67,8 +71,9 @@ func isToken(credential []byte) bool {
 
 var toBase64URL = strings.NewReplacer("+", "-", "/", "_")
 
-// ParseHash parses a hash in hex, with or without PostgreSQL's \x prefix, or in any base64 variant. Errors are worded
-// to follow a field name. They never include the input, which could be a key.
+// ParseHash parses a hash written in hex or in any base64 variant. Hex may have PostgreSQL's \x prefix.
+//
+// Callers should put a field name in front of the error message. Errors never include the input, which could be a key.
 func ParseHash(text string) (Hash, error) {
 	decoded, err := hex.DecodeString(strings.TrimPrefix(text, `\x`))
 	if err != nil || len(decoded) != len(Hash{}) {

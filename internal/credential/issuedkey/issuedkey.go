@@ -60,7 +60,8 @@ func New(prefix string) string {
 	return string(append(key, sum[:]...))
 }
 
-// Is reports whether credential starts with an issued key's prefix and marker. Signed keys never do.
+// Is reports whether credential looks like an issued key, meaning that it starts with "sk-lockgw_" or "ak-lockgw_".
+// Signed keys never start that way.
 func Is(credential []byte) bool {
 	if len(credential) < startLength {
 		return false

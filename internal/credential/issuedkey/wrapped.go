@@ -7,10 +7,11 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// Readings yields the hash of credential, followed by the hashes of any adoptable keys wrapped inside it, outermost first.
+// Readings yields the hashes under which credential may be registered. The first is the hash of the whole credential.
+// It's followed by the hashes of any adoptable keys wrapped inside, as in token="KEY", outermost first.
 //
-// Callers must use the first hash that matches an adopted key, even if that key is no longer valid. Otherwise a revoked
-// key could authenticate as a different key.
+// Callers must stop at the first hash that matches an adopted key, even if that key is no longer valid. Otherwise a
+// revoked key could authenticate as a different key.
 func Readings(credential []byte) iter.Seq[Hash] {
 	return func(yield func(Hash) bool) {
 		if !yield(HashOf(credential)) {
@@ -24,8 +25,8 @@ func Readings(credential []byte) iter.Seq[Hash] {
 	}
 }
 
-// innerKeys returns the keys wrapped inside credential. It strips each kind of wrapper at most once, so no credential
-// costs more than four hashes.
+// innerKeys returns the keys wrapped inside credential. It strips each of the three kinds of wrapper at most once, so
+// Readings computes at most four hashes per credential.
 func innerKeys(credential []byte) (keys [][]byte) {
 	if FormOf(credential) != Adoptable {
 		return nil
@@ -51,7 +52,8 @@ func withPluses(credential []byte) []byte {
 	return bytes.ReplaceAll(credential, []byte(" "), []byte("+"))
 }
 
-// afterRowID returns the secret in Laravel Sanctum's ID|SECRET, or nil. The id can be a number, a UUID or a ULID.
+// afterRowID returns the secret from a Laravel Sanctum token, which has the form ID|SECRET. The id can be a number, a
+// UUID or a ULID. For any other credential, it returns nil.
 func afterRowID(credential []byte) []byte {
 	id, secret, _ := bytes.Cut(credential, []byte("|"))
 	if len(id) == 0 || len(bytes.TrimLeft(id, digits+"-")) > 0 {
@@ -68,7 +70,8 @@ const (
 )
 
 // tokenParameter returns the key in a list like token="KEY", nonce="1" (RFC 9110, section 11.2). It returns nil if the
-// list is malformed or has two tokens, because the API might then read another key.
+// list is malformed or has two "token" parameters. In those cases, the gateway and the upstream API might extract
+// different keys.
 func tokenParameter(list []byte) (key []byte) {
 	hasToken := false
 	for {
@@ -96,8 +99,8 @@ func tokenParameter(list []byte) (key []byte) {
 	}
 }
 
-// cutValue splits text after a parameter value. Clients omit quotes even around base64, so an unquoted value may
-// contain anything but a separator.
+// cutValue returns the parameter value at the start of text, and the text that follows it. An unquoted value may
+// contain anything but a separator, because some clients don't quote values that need it, such as base64.
 func cutValue(text []byte) (value, rest []byte, ok bool) {
 	if !bytes.HasPrefix(text, []byte(`"`)) {
 		end := bytes.IndexAny(text, parameterEnds)

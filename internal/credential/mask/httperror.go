@@ -17,9 +17,9 @@ var (
 	safeErrors = []error{io.EOF, io.ErrUnexpectedEOF, context.Canceled, http.ErrSchemeMismatch}
 )
 
-// HTTPError makes a net/http error safe to log. It first unwraps a *url.Error. It then passes through errors that can't
-// contain the URL or the response: network errors, TLS errors, and those listed in safeErrors or known. Any other error
-// becomes "invalid HTTP response".
+// HTTPError makes a net/http error safe to log. It first removes the *url.Error wrapper, if any. Errors that can't
+// contain the URL or the response are then returned unchanged: network errors, TLS errors, and those listed in
+// safeErrors or in the known argument. Any other error becomes "invalid HTTP response".
 func HTTPError(err error, known ...error) error {
 	if quotesURL, ok := errors.AsType[*url.Error](err); ok {
 		err = quotesURL.Err

@@ -10,7 +10,8 @@ const (
 	wholeIssued = `(?:[sa]k-)?` + marker + `[0-9A-Za-z]{38}`
 	wholeSigned = signed + part + `{43}`
 
-	// wordStart keeps names like task- and surveyJobs from being mistaken for the start of a key.
+	// wordStart requires a key to start at a word boundary. Otherwise the "sk-" in "task-" or the "eyJ" in "surveyJobs"
+	// would look like the start of a key.
 	wordStart = `(?:^|[^0-9A-Za-z])`
 )
 
@@ -25,9 +26,9 @@ var partialKeys = []*regexp.Regexp{
 	regexp.MustCompile(wordStart + `([sa]k(?:-|-l|-lo|-loc|-lock|-lockg|-lockgw)?)$`),
 }
 
-// WidenPrefix reports whether a name prefix appears to end partway through a key, which would prevent it from matching
-// the masked name. If so, it returns a prefix that matches any masked key at that position. For example, "sync:sk-"
-// becomes "sync:{key_".
+// WidenPrefix reports whether a name prefix appears to end partway through an API key. Such a prefix can't match a
+// masked name, in which the key has been replaced by its hash. In that case, WidenPrefix returns a prefix that matches
+// any masked key at that position. For example, "sync:sk-" becomes "sync:{key_".
 func WidenPrefix(prefix string) (wider string, ok bool) {
 	prefix = wholeKey.ReplaceAllStringFunc(prefix, Name)
 	for _, partial := range partialKeys {

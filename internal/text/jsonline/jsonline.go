@@ -40,8 +40,8 @@ func EncodeForLog(v any) []byte {
 	return escaped
 }
 
-// HidesLine reports whether r is a control character or a noncharacter that JSON allows without an escape. journalctl
-// prints only a placeholder for a line that has one.
+// HidesLine reports whether r is one of the control characters or Unicode noncharacters that JSON leaves unescaped. If
+// a log line contains one, journalctl prints a placeholder instead of the line.
 func HidesLine(r rune) bool {
 	return r > '~' && (unicode.IsControl(r) || unicode.Is(unicode.Noncharacter_Code_Point, r))
 }

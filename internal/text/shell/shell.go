@@ -8,7 +8,8 @@ import (
 
 var plainWord = regexp.MustCompile(`^[\w./:@-]+$`)
 
-// escaper moves quotes and backslashes out of the single quotes. In fish, a backslash is special even within them.
+// escaper escapes single quotes and backslashes by closing the quoted string, writing the escaped character and
+// reopening the string. Backslashes need this because the fish shell interprets them even inside single quotes.
 var escaper = strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`)
 
 // Quote quotes text so that sh, bash, zsh and fish read it as a single word with no expansion.

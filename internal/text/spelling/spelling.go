@@ -71,8 +71,9 @@ func Fold(name string) string {
 	return strings.ToLower(norm.NFC.String(strings.ToUpper(norm.NFD.String(spaced))))
 }
 
-// DiffersOnlyInCase reports whether two names are equal ignoring case. This was the uniqueness rule in 0.6.0, so a
-// registry can hold several names with the same [Fold] but never two that differ only in case.
+// DiffersOnlyInCase reports whether two names are equal ignoring case. In 0.6.0, this was the only check for duplicate
+// names. A registry can therefore hold several names that [Fold] treats as equal, but never two that differ only in
+// case.
 func DiffersOnlyInCase(a, b string) bool {
 	return strings.ToLower(strings.ToUpper(a)) == strings.ToLower(strings.ToUpper(b)) //nolint:staticcheck // EqualFold tells the Turkish i's apart
 }
