@@ -19,8 +19,8 @@ type sharedDeadline struct {
 	sharedUntil time.Time // requests that arrive before this time get the same ctx
 }
 
-// after returns a context that expires after timeout, or up to 1% earlier. It can't be canceled, so a store only has to
-// honor its deadline; see package deadline.
+// after returns a context that expires after timeout, or up to 1% earlier. The context can't be canceled, so a store
+// only has to honor its deadline; see the deadline package.
 func (d *deadlines) after(now time.Time, timeout time.Duration) context.Context {
 	if latest := d.latest.Load(); latest != nil && now.Before(latest.sharedUntil) {
 		return latest.ctx

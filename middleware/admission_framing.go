@@ -37,8 +37,8 @@ func IsHeader(name []byte, header string) bool {
 	return len(name) == len(header) && strings.EqualFold(utils.UnsafeString(name), header)
 }
 
-// checkFraming rejects a request that an upstream server could parse as two (request smuggling) and marks the
-// connection to be closed.
+// checkFraming rejects a request that an upstream server could parse as two requests (request smuggling). A rejection
+// also closes the connection.
 func checkFraming(c *fasthttp.RequestCtx) error {
 	err := RecordOf(c).ambiguity
 	if err == nil && clientconn.HasBareLF(c.Conn()) {
@@ -67,9 +67,9 @@ func inspect(h *fasthttp.RequestHeader) (Headers, error) {
 }
 
 // inspectLines checks the raw header lines, because parsing loses information: fasthttp joins folded lines and drops
-// lengths and encodings that it doesn't use.
+// any Content-Length or Transfer-Encoding header that it doesn't use.
 //
-// If inspectLines returns early, it sets Headers.RequestID, since that header may be among the remaining lines.
+// If inspectLines returns early, it sets has.RequestID to true, since that header may be among the unread lines.
 func inspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 	var hasLength, hasEncoding bool
 	lines := 0

@@ -16,11 +16,12 @@ func (a *Admission) registry() *registry.Registry {
 	return r
 }
 
-// ownerOf verifies a credential of any kind and returns its owner. Issued and adopted keys are never cached, so expiry
-// changes and restores take effect immediately. Even if revoked is false, the key may be revoked in the policy. If
-// mayWait is true, ownerOf may block on the registry to look up an unknown key.
+// ownerOf verifies a credential of any kind and returns its owner. Keys that the registry issued or adopted bypass the
+// credential cache, so restoring one or changing its expiry takes effect immediately. The revoked result covers only
+// the registry; the policy may also revoke a key. If mayWait is true, ownerOf may block while the registry looks up an
+// unknown key.
 //
-// If err is [registry.ErrMayBeAdopted], p indicates whether the credential looks like a platform token.
+// If err is [registry.ErrMayBeAdopted], p.Kind still shows whether the credential looks like a platform token.
 func (a *Admission) ownerOf(credential []byte, mayWait bool) (p auth.Principal, revoked bool, err error) {
 	p, revoked, err = a.registry().VerifyOrDefer(credential, mayWait)
 	switch {

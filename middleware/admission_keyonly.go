@@ -18,9 +18,8 @@ func newKeyOnlyUse(r *Record, route *policy.Route, source credentialSource) keyO
 	return keyOnlyUse{matters: source == fromAuthorization || source == fromBrowser}
 }
 
-// isOutdated reports whether a change to key_only makes the route read a different credential from the one that was
-// checked. If so, the request carries an unchecked key, or an unchecked token that the API expects the gateway to have
-// verified.
+// isOutdated reports whether key_only has changed since the request was admitted, in a way that makes the route read a
+// different credential. The gateway hasn't verified that other credential, but the API would assume that it has.
 func (u keyOnlyUse) isOutdated(route *policy.Route) bool {
 	readsCredentials := route.Auth != configs.ProxyAuthOff && route.Auth != policy.AuthDeny
 	return readsCredentials && u.matters && u.isSet != route.KeyOnly

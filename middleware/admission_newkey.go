@@ -12,17 +12,19 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the [Patience] limit because
-// anyone can exhaust it by sending tokens with made-up key ids.
+// maxAwaitingKeys limits how many renewals may wait for an issuer's signing keys. Anyone can exhaust this limit by
+// sending tokens with made-up key ids, so it is kept separate from the limit in [Patience].
 var maxAwaitingKeys = int64(shares.ForUnknownKeys(clientconn.PublicLimit()))
 
 // keyRetryInterval is the delay between attempts to verify a token. Retries are cheap, since no signature is checked
 // while the signing key is unknown.
 const keyRetryInterval = 100 * time.Millisecond
 
-// verifyWithRetry is like verify, but lets a renewal wait if its credential can't be verified yet: the issuer may have
-// just added the signing key, or the registry may be stale or not loaded yet. See [Patience] for why renewals wait. The
-// timeout can't depend on the TTL, because the body isn't read until the credential is accepted.
+// verifyWithRetry is like verify, but lets a renewal wait if its credential can't be verified yet. That happens when
+// the issuer has just added the signing key, or when the registry is stale or not yet loaded. See [Patience] for why
+// renewals wait.
+//
+// The timeout doesn't depend on the lease's TTL, because the TTL is in the body, which is read only after authentication.
 func (a *Admission) verifyWithRetry(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
 	r := RecordOf(c)
 	caller, err := a.verify(c, credential, true)

@@ -7,9 +7,10 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// freeUnreadBodies discards an HTTP/2 request body once no handler will read it. Only forwarded uploads may buffer a
-// large body, and they must reserve the memory. Lock requests need no reservation, so other clients' uploads can't make
-// a renewal fail.
+// freeUnreadBodies discards an HTTP/2 request body once no handler will read it.
+//
+// Only forwarded uploads may buffer a large body, and they must reserve memory for it. The small bodies of lock
+// requests are buffered without a reservation, so a renewal still works when uploads have reserved all the memory.
 func (o Observer) freeUnreadBodies(handle fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		stream := clientconn.StreamOf(c.Conn())

@@ -21,8 +21,9 @@ func (l Locks) notFound(c *fiber.Ctx) error {
 	return NotFound(c)
 }
 
-// writeUnmatched records a request below /locks that matched no endpoint. No quota limits these requests, so their
-// events are capped like those of unauthenticated clients, even if the key is valid.
+// writeUnmatched logs a request below /locks that matched no endpoint. These requests don't count against any quota, so
+// even a client with a valid API key could flood the log with them. They are therefore throttled like unauthenticated
+// requests in the log.
 func (a *Audit) writeUnmatched(c *fasthttp.RequestCtx, r *Record) {
 	destination := a.log.Choose(auditlog.Flood{Status: r.Status}, auditlog.Caller{Address: a.client(c)}, auditlog.Nowhere)
 	if destination == auditlog.Nowhere {
@@ -40,7 +41,7 @@ func (a *Audit) writeUnmatched(c *fasthttp.RequestCtx, r *Record) {
 func unmatchedPath(h *fasthttp.RequestHeader) string {
 	target := string(h.RequestURI())
 
-	// No pattern matches an adopted key, so look for the request's own credential.
+	// Adopted API keys have no fixed format, so no pattern can find them. Mask the exact credential that the request sent.
 	if key := string(cutBearer(h.PeekAll(fiber.HeaderAuthorization))); len(key) >= minMaskedCredential {
 		for _, spelling := range []string{key, url.PathEscape(key), url.QueryEscape(key)} {
 			target = strings.ReplaceAll(target, spelling, mask.Placeholder)

@@ -26,7 +26,8 @@ type hostTrustedProxies struct {
 }
 
 // resolveClient reports whether the request came through a proxy that the host trusts. If so, it sets the remote
-// address of c to the client address reported by the proxy. own holds GATEWAY_TRUSTED_PROXIES.
+// address of c to the client address reported by the proxy. The own argument lists the gateway's trusted proxies
+// (GATEWAY_TRUSTED_PROXIES).
 func (p *hostProxies) resolveClient(app *fiber.App, c *fasthttp.RequestCtx, own configs.Networks) bool {
 	trust := p.last.Load()
 	if trust == nil || trust.app != app {
@@ -39,8 +40,8 @@ func (p *hostProxies) resolveClient(app *fiber.App, c *fasthttp.RequestCtx, own 
 		return false
 	}
 
-	// Read only the header that this proxy sets. A proxy that uses another header may pass on a client's
-	// X-Forwarded-For unchanged.
+	// Read only the header that this proxy sets. If that isn't X-Forwarded-For, the proxy may pass on a forged
+	// X-Forwarded-For from the client.
 	header := trust.header
 	if own.Contains(peer) {
 		header = fiber.HeaderXForwardedFor
