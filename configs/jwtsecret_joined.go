@@ -9,12 +9,12 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// keepJoined returns the secrets to accept after the secret file changes, along with the set of lines on which two
-// secrets have run together.
+// keepJoined returns the secrets to accept after the secret file changes. It also returns the lines that consist of two
+// secrets joined together.
 //
-// Appending to a file with no trailing newline joins two secrets, which would invalidate every key signed with the
-// first. To prevent that, the first secret stays valid for as long as the joined line is in the file. Rejecting the
-// whole file would be worse: a leaked secret that was removed in the same edit would stay valid too.
+// If the file has no trailing newline, appending a secret joins it to the previous one. That would invalidate every key
+// signed with the previous secret, so keepJoined keeps that secret valid while the joined line is in the file. It
+// doesn't reject the file, because the same edit may have removed a leaked secret, and that removal must take effect.
 func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (secrets []Secret, joined map[string]bool) {
 	before := textsOf(last.Secrets)
 	texts := textsOf(inFile)
@@ -29,7 +29,8 @@ func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (se
 		}
 
 		if kept := leadingSecrets(line.literal, missing); len(kept) > 0 {
-			// Insert the old secret before the joined one so that the signing secret doesn't change.
+			// The first secret in the list signs keys. Insert the old secret before the joined line so that the signing
+			// secret doesn't change.
 			texts = slices.Insert(texts, position, kept...)
 			joined[line.literal] = true
 			p.warn(line.location(), badsecret.Joined)
@@ -38,8 +39,8 @@ func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (se
 	return distinctSecrets(texts), joined
 }
 
-// leadingSecrets returns the literal and cleaned forms of each missing secret that is a prefix of line, provided that
-// the rest of the line is long enough to be another secret.
+// leadingSecrets finds the secrets in missing that line starts with, and returns their literal and cleaned forms. A
+// secret counts only if the rest of the line is long enough to be another secret.
 func leadingSecrets(line string, missing []string) (forms []string) {
 	for _, secret := range missing {
 		rest, begins := strings.CutPrefix(line, secret)

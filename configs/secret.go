@@ -2,8 +2,8 @@ package configs
 
 // Secret redacts itself when it's printed, logged or encoded.
 type Secret struct {
-	// text is a pointer so that it stays hidden even when a Secret is an unexported field of another struct. In that
-	// case fmt doesn't call String, but it prints only the pointer's address.
+	// text is a pointer to keep fmt from printing the secret. When a Secret is an unexported field of another struct,
+	// fmt bypasses the String method and prints the raw fields. For a pointer, it prints only the address.
 	text  *string
 	shown string // printed in place of text
 }

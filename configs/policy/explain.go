@@ -15,10 +15,11 @@ import (
 type Explanation struct {
 	Field  string // field name in the policy file
 	Value  string
-	Source string // where the value comes from: the project, its plan, default, or built in
+	Source string // where the value is set: the project, its plan, the default section or the built-in defaults
 }
 
-// Explain returns all of a project's limits, as resolved by [Policy.Project]. Any configured windows come last.
+// Explain returns all of a project's limits, as resolved by [Policy.Project]. The fields of [Limits] come first,
+// followed by each configured [Window].
 func (p *Policy) Explain(id uuid.UUID) []Explanation {
 	project := p.orDefault().entry(id)
 	return p.explainLimits(project.Plan, project.Limits)
@@ -33,14 +34,15 @@ func (p *Policy) explainLimits(planName string, own Limits) []Explanation {
 
 	standard := builtIn
 	standard.HolderReserve = defaultReserve(cmp.Or(own.LocksPerMinute, plan.LocksPerMinute, p.defaults.LocksPerMinute))
-	standard.BillingDay = 1 // 0 means the 1st; Project keeps the 0 so that code written for 0.6.0 can still compare Limits
+	standard.BillingDay = 1 // show the default as 1; Policy.Project leaves it 0 so that Limits comparisons written for 0.6.0 still work
 
 	all := override(standard.explain(limitdef.SourceBuiltIn), p.defaults.explain("default"))
 	all = override(all, plan.explain(limitdef.SourcePlan(planName)))
 	return override(all, own.explain(limitdef.SourceProject))
 }
 
-// override replaces each inherited limit that own sets, and appends the windows that appear only in own.
+// override applies the own list on top of the inherited list. Each limit that is set replaces the inherited limit of
+// the same name. A limit with no inherited counterpart is appended.
 func override(inherited, own []Explanation) []Explanation {
 	for _, limit := range own {
 		switch i := slices.IndexFunc(inherited, func(other Explanation) bool { return other.Field == limit.Field }); {

@@ -73,7 +73,8 @@ func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File
 	return f, nil
 }
 
-// WarnWith sets the registry to consult when logging warnings on later reloads. It doesn't affect Current.
+// WarnWith makes later reloads take the registry's projects into account when logging warnings. It doesn't affect the
+// policy returned by [File.Current].
 func (f *File) WarnWith(registry Registry) { f.registry.Store(&registry) }
 
 // Current returns the current policy, or nil (the default policy) if there is no file. It costs one atomic load. Call

@@ -18,11 +18,12 @@ type IPList struct {
 func newIPList(entries []netip.Prefix) *IPList {
 	var merged []netip.Prefix
 	for _, next := range slices.SortedFunc(slices.Values(entries), netip.Prefix.Compare) {
-		if len(merged) > 0 && merged[len(merged)-1].Overlaps(next) { // a network sorts before its subnets
+		if len(merged) > 0 && merged[len(merged)-1].Overlaps(next) { // already covered: a network sorts before its subnets
 			continue
 		}
 
-		// Merge the two halves of a network so that Covers only has to check one entry.
+		// If this entry and the previous one are the two halves of a larger network, replace them with that network.
+		// The Covers method then needs only one lookup per network.
 		for len(merged) > 0 && next.Bits() > 0 && parentOf(merged[len(merged)-1]) == parentOf(next) {
 			merged = merged[:len(merged)-1]
 			next = parentOf(next)

@@ -10,8 +10,9 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// checkScopes warns if a token with the scopes of both rule and an earlier rule wouldn't get rule's permissions. People
-// expect scopes to be additive, but the first matching rule wins.
+// checkScopes warns if a token could lose permissions by having extra scopes. People expect scopes to be additive, but
+// only the first matching rule applies. A token that has the scopes of both this rule and an earlier one therefore gets
+// only the earlier rule's permissions.
 func (p *parser) checkScopes(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 	for i, first := range earlier {
 		if !losesPermissions(first, rule) {
@@ -27,8 +28,8 @@ func (p *parser) checkScopes(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 	}
 }
 
-// losesPermissions reports whether the two rules grant the same role in the same project for different scopes, and
-// later grants a permission that first doesn't.
+// losesPermissions reports whether the later rule grants a permission that the first rule doesn't. It considers only
+// rules that require different scopes but grant the same role in the same project.
 func losesPermissions(first, later auth.IssuerRule) bool {
 	isSameCaller := first.Project == later.Project && first.ProjectClaim == later.ProjectClaim && first.Role == later.Role
 	if !isSameCaller || first.Disabled || later.Disabled {

@@ -24,7 +24,8 @@ func (p Project) RevokedIDs() []string {
 // keyPrefix matches the text that usually precedes a pasted key.
 var keyPrefix = regexp.MustCompile(`^(?i:bearer)?\s*([sa]k-)?$`)
 
-// HidesRevokedIDs reports whether RevokedIDs may be omitting an ID because it shares a list item with a complete key.
+// HidesRevokedIDs reports whether the result of RevokedIDs may be incomplete. RevokedIDs hides an ID if the same
+// revoked_keys item also contains a complete key.
 func (p Project) HidesRevokedIDs() bool {
 	for text := range p.textAroundKeys() {
 		if !keyPrefix.MatchString(text) {
@@ -34,8 +35,8 @@ func (p Project) HidesRevokedIDs() bool {
 	return false
 }
 
-// textAroundKeys returns the leftover text from items that contain a complete key. That text could be an ID, but it
-// could also be the second line of a wrapped key.
+// textAroundKeys finds the revoked_keys items that contain a complete key, and returns the rest of their text. That
+// text isn't safe to display. It may be an ID, but it may also be the second line of a wrapped key.
 func (p Project) textAroundKeys() map[string]bool {
 	around := map[string]bool{}
 	for _, item := range p.revokedKeys {

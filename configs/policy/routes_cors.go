@@ -13,7 +13,7 @@ const anyOrigin = "*"
 
 // CORS specifies which origins may read a route's responses.
 type CORS struct {
-	Credentials bool // true if they may also read responses to requests sent with cookies
+	Credentials bool // true if those origins may also read responses to requests sent with cookies
 
 	written  []string // origins as written in the file
 	patterns []origins.Pattern

@@ -19,7 +19,7 @@ type scopeLimits struct {
 
 	// Effective limits, including those inherited from the default section.
 	perMinute int64    // a route's requests_per_minute
-	counted   []Window // all other limits, except unlimited ones
+	counted   []Window // all other limits, excluding any set to "unlimited"
 }
 
 func (s *scope) on(plan string) scopeLimits {
@@ -52,7 +52,7 @@ func (s *scope) inherit() (hasWindows bool) {
 }
 
 // isRouteMinute reports whether w is a route's requests_per_minute. This limit is parsed and inherited like a window,
-// but its counter is stored where older gateways expect to find it.
+// but it's counted differently, because its counter must stay where older gateways expect to find it.
 func (w Window) isRouteMinute() bool {
 	return w.AuditName() == limitdef.RoutePerMinute && !w.IsOfGroup()
 }
@@ -69,7 +69,8 @@ func (r *Route) RequestsPerMinute(plan string) int64 {
 // IsLimited reports whether any plan or the default section sets a limit on the route or one of its groups.
 func (r *Route) IsLimited() bool { return len(r.scopes) > 0 }
 
-// IsLimitedAs is like IsLimited but considers only limits set under name, which is the route's prefix or one of its groups.
+// IsLimitedAs is like IsLimited but considers only the limits set for the given name. The name is either the route's
+// prefix or the name of one of its groups.
 func (r *Route) IsLimitedAs(name string) bool {
 	return slices.ContainsFunc(r.scopes, func(s *scope) bool { return s.name == name })
 }
