@@ -21,8 +21,8 @@ const (
 	slowPage            = 300 * time.Millisecond // if a page takes this long, a larger one could time out
 )
 
-// runsPerTrip returns how many script runs to send in one pipeline. The single argument is how long one run took,
-// including its round trip.
+// runsPerTrip returns how many script runs to send in one pipeline, given how long a single run took, including its
+// round trip.
 //
 // A remote Redis gets one run per millisecond of that time, and each run takes up to about a millisecond. Redis
 // therefore spends no longer on a pipeline than it spends waiting for the next one, which leaves half its time for
