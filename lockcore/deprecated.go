@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// None only counts the request.
+// None is the operation that counts a request without touching any lock.
 //
 // Deprecated: Use [NoOp].
 const None = NoOp

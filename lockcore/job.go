@@ -5,12 +5,12 @@ import "time"
 // Job makes a command also read or write a scheduled job's mark, which records the job's last success. The mark is
 // stored as a lease on Key + ".done".
 //
-// Step ignores Job, and a store may ignore it too. In that case the gateway's response doesn't confirm the mark, so
-// clients acquire Key + ".done" themselves.
+// The Step function ignores Job, and support for it is optional for stores. If the store ignores it, the gateway's
+// response doesn't confirm the mark. Clients then write the mark themselves by acquiring Key + ".done".
 type Job struct {
-	// Marked makes Acquire read the mark and Release record a success in it. A release writes the mark only if it ends
-	// the caller's own lease. The write uses the command's Owner and Holder, and is exempt from the quota and
-	// MaxLeases.
+	// If Marked is true, an acquire also reads the mark, and a release records a success in it. A release writes the
+	// mark only if it ends the caller's own lease. The write uses the command's Owner and Holder fields, and is exempt
+	// from the quota and MaxLeases.
 	Marked bool
 
 	Period time.Duration // TTL of the mark that Release writes, MinTTL to MaxTTL

@@ -25,7 +25,7 @@ type Verdict uint8
 
 // The verdicts.
 const (
-	NoResult      Verdict = iota // NoOp, List, or the quota was exceeded
+	NoResult      Verdict = iota // the command was NoOp or List, or the request was over quota
 	Granted                      // acquire: a new lease
 	TakenOver                    // acquire: a new lease, soon after another owner's lease expired
 	Extended                     // acquire, renew: the owner's lease has a new expiry

@@ -68,9 +68,10 @@ type Command struct {
 	After string
 	Limit int
 
-	// Step ignores the fields below. They are for stores that keep wait queues; see store.LineKeeper.
+	// The fields below are for stores that keep wait queues; see store.LineKeeper. The Step function ignores them.
 
-	// Slots makes Acquire take one of the locks Key.slot-1 through Key.slot-N instead of Key. The maximum is 100.
+	// Slots, if nonzero, is the number of slots N, at most 100. An acquire then takes one of the locks Key.slot-1
+	// through Key.slot-N instead of Key itself.
 	Slots int
 	// Waiter is the lock token's fingerprint, as 16 lowercase hex digits. It's required if Slots or Poll is set.
 	// Setting it on a Release also ends any wait that uses the same lock token.
@@ -86,7 +87,8 @@ type Command struct {
 // Waiting indicates whether a caller is waiting for the lock, and whether others are ahead of it.
 type Waiting uint8
 
-// The waiting states. A Queued caller can extend its own lease but can't take a free lock, which is kept for the First caller.
+// The waiting states. First means that the caller is at the front of the queue, and Queued means that others are ahead
+// of it. A Queued caller can extend its own lease but can't take a free lock.
 const (
 	NotWaiting Waiting = iota
 	First
@@ -192,8 +194,8 @@ func Step(s State, c Command, now time.Time) (State, Result) {
 	return s, Result{}
 }
 
-// ByHolder reports whether a command with this verdict renewed or released the caller's own
-// lease. before is the lease before the command.
+// ByHolder reports whether a command with this verdict renewed or released the caller's own lease. The first argument
+// is the lease as it was before the command.
 func ByHolder(before Lease, c Command, v Verdict, now time.Time) bool {
 	return c.Op == Renew && v == Extended ||
 		c.Op == Release && v == Released && before.phase(now) != free

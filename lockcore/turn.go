@@ -2,7 +2,7 @@ package lockcore
 
 import "time"
 
-// nextInLine is the holder of a reservation.
+// nextInLine is the value of a reservation's Holder field.
 const nextInLine = "next in line"
 
 // Poll describes a request in a lock's wait queue. It's set only if the store is a store.LineKeeper.
@@ -10,16 +10,17 @@ const nextInLine = "next in line"
 // With Acquire, the request joins the queue or keeps its existing place. With Release, it leaves the queue early. Such
 // a Release has no Owner and can end the waiter's reservation, but no other lease.
 type Poll struct {
-	// Gateway identifies the request's local queue: the requests at one gateway that are waiting for the same locks.
-	// It's 0 if the request isn't waiting.
+	// Gateway is the ID of a local queue, not of a whole gateway. A local queue holds the requests at one gateway that
+	// are waiting for the same locks. The ID is 0 if the request isn't waiting.
 	Gateway uint32
 	Ticket  int64         // Turn.Ticket from the request's previous command; 0 for its first
 	Left    time.Duration // time until the request times out, at most a minute; 0 for its last command
 	Others  int           // number of other requests in the local queue
-	// Oldest is set if the request has the earliest ticket in its local queue. Any earlier places that the store still
-	// holds for that queue are stale.
+	// Oldest is true if no request in the local queue has an earlier ticket than this one. If the store still lists
+	// earlier requests from that local queue, they have ended and can be skipped.
 	Oldest bool
-	// Long is set if the request has waited long enough that the next poll with its lock token is exempt from the quota.
+	// Long is true if the request has waited long enough to earn a free poll. The next poll with the same lock token
+	// then doesn't count against the quota.
 	Long bool
 }
 

@@ -10,7 +10,7 @@ import (
 // Records holds the state that one decision reads and updates. A missing record is represented by its zero value.
 type Records struct {
 	Lock  lockcore.State
-	Quota ratelimit.Windows // request counters; a per-caller limit is enforced only if the store saves its Window or Day
+	Quota ratelimit.Windows // request counters; to enforce per-caller limits, the store must save the caller's counters too
 }
 
 // Apply runs the quota and lease logic for one request. It's for stores that make decisions in Go. Within a single

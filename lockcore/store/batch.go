@@ -48,7 +48,8 @@ const (
 
 var errClosed = fmt.Errorf("%w: store is closed", ErrNotApplied)
 
-// NewBatcher starts workers that each run one batch at a time. run must set Decision or Err on every call.
+// NewBatcher starts workers that each run one batch at a time. The run function must set Decision or Err on every call
+// in its batch.
 func NewBatcher(workers int, run func([]*Call)) *Batcher {
 	return NewGrowingBatcher(workers, func(calls []*Call, _ Grow) { run(calls) })
 }
@@ -129,7 +130,7 @@ func (b *Batcher) work(run func([]*Call, Grow)) {
 // worker forms one batch at a time.
 type worker struct {
 	queue <-chan *Call
-	next  *Call // dequeued but not yet in a batch
+	next  *Call // a call that has been dequeued but isn't in a batch yet
 	batch []*Call
 }
 

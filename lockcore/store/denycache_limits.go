@@ -8,7 +8,8 @@ import (
 
 // This file determines the scope and duration of a refusal.
 
-// earliestWindowEnd returns when the first of a decision's windows ends, after which its counts are stale.
+// earliestWindowEnd returns the earliest end time among a decision's rate limit windows. After that time, the
+// decision's counts are stale.
 func earliestWindowEnd(charge *ratelimit.Charge, d *Decision) time.Time {
 	first := d.Quota.Reset
 	for _, limit := range charge.Limits.All {

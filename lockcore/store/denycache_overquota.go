@@ -17,16 +17,17 @@ import (
 // flooding the store or exhausting the reserve that other holders need.
 type overQuotaTracker struct {
 	mu sync.Mutex
-	// refused records when the store refused each request, as it does if the sender doesn't hold the lock. A waiter
-	// could still get the lock through any gateway during this minute, so an entry is trusted only for recheckInterval.
+	// refused records when the store refused each request, typically because the sender didn't hold the lock. The
+	// sender may acquire the lock later in the minute, through any gateway, so an entry is trusted only for
+	// recheckInterval.
 	refused map[overQuotaKey]time.Time
 	renewed map[overQuotaKey]*renewals // leases that have used the reserve; bounded by the reserve's size
-	nextAt  time.Time                  // earliest time for the next request, once refused is full
+	nextAt  time.Time                  // when the next throttled request may be sent; see maxRefused
 }
 
-// overQuotaKey identifies a request that the store may admit over the quota.
+// overQuotaKey identifies a request that the store may admit even though the quota is exhausted.
 type overQuotaKey struct {
-	op    lockcore.Op // in its last second, a lease can still be released but not renewed
+	op    lockcore.Op // matters because in a lease's last second, a renewal is refused but a release isn't
 	key   string
 	owner uuid.UUID
 }
@@ -39,7 +40,8 @@ type renewals struct {
 
 const (
 	// maxRefused is the maximum number of refused requests to track. Reaching it indicates a flood of distinct lock
-	// tokens. Only the store can tell which belong to real holders, so requests are then throttled rather than refused.
+	// tokens. From then on, requests are throttled. They can't simply be refused, because only the store knows which
+	// tokens belong to real holders.
 	maxRefused        = 1000
 	overQuotaInterval = time.Millisecond // spacing between throttled requests
 	maxOverQuotaDelay = 500 * time.Millisecond
@@ -52,7 +54,8 @@ func newOverQuotaTracker() *overQuotaTracker {
 	return &overQuotaTracker{refused: map[overQuotaKey]time.Time{}, renewed: map[overQuotaKey]*renewals{}}
 }
 
-// mayPassOverQuota reports whether a request could be admitted over the quota: from the reserve, or as a free poll.
+// mayPassOverQuota reports whether the store could admit a request even though the quota is exhausted. That applies to
+// renewals and releases, which can use the reserve, and to polls, which may be exempt from the quota.
 func mayPassOverQuota(charge ratelimit.Charge, c lockcore.Command) bool {
 	if c.Op == lockcore.Acquire {
 		return c.Poll.Gateway != 0
@@ -89,7 +92,7 @@ func (t *overQuotaTracker) wasRefused(command lockcore.Command) bool {
 
 	since, refused := t.refused[overQuotaKeyOf(command)]
 	if refused && time.Since(since) >= recheckInterval {
-		command.Key = strings.Clone(command.Key) // the map retains the new key even when overwriting an entry
+		command.Key = strings.Clone(command.Key) // overwriting a map entry stores its key again, which would keep the request in memory
 		t.refused[overQuotaKeyOf(command)] = time.Now()
 		return false
 	}

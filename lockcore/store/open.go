@@ -21,7 +21,8 @@ type Options struct {
 	// called instead.
 	Reserved func(project uuid.UUID, key, waiter string)
 
-	// RateLimits, if non-nil, registers the Opener for GATEWAY_RATE_LIMIT_STORE, which the gateway opens after the lock
-	// store. It's called by the Opener that stores.FromSettings returns. Store implementations ignore this field.
+	// RateLimits is an optional callback through which stores.FromSettings hands the gateway a second Opener, for
+	// GATEWAY_RATE_LIMIT_STORE. It's called while the lock store is being opened, and the gateway opens the rate limit
+	// store afterward. Store implementations ignore this field.
 	RateLimits func(Opener)
 }

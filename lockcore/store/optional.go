@@ -22,7 +22,7 @@ type ProjectLister interface {
 // Without one, waiters are ordered only within each gateway, and requests for slots are refused.
 type LineKeeper interface {
 	// Notified reports whether the store is currently receiving other gateways' reservations and passing them to
-	// Options.Reserved. If not, waiters have to poll more often. Notified doesn't contact the server.
+	// Options.Reserved. If it isn't, waiters have to poll more often. This method doesn't contact the database.
 	Notified() bool
 }
 
@@ -39,24 +39,27 @@ type Waiter struct {
 	Since       time.Time // start of the wait, on the store's clock
 }
 
-// DayKeeper is a Store that reports whether it saves ratelimit.Windows.Day, as all stores in this module do. If a store
-// doesn't, the gateway warns about any per-caller daily limit in its policy. storetest.RunCounting tests that limit.
+// DayKeeper is a Store that can declare support for per-caller daily limits, which require it to save
+// ratelimit.Windows.Day. All stores in this module support them. With a store that doesn't, the gateway warns if the
+// policy sets such a limit. storetest.RunCounting tests this support.
 type DayKeeper interface {
-	// KeepsDays reports whether the store counts each caller's daily requests. It doesn't contact the server.
+	// KeepsDays reports whether the store counts each caller's daily requests. It doesn't contact the database.
 	KeepsDays() bool
 }
 
-// LimitKeeper is a Store that reports whether it saves ratelimit.Windows.Counts, as all stores in this module do. If a
-// store doesn't, the gateway warns about limits that need those counters, such as requests_per_hour, and makes separate
-// calls to count a request against its caller and its route. storetest.RunCounting tests the counters.
+// LimitKeeper is a Store that can declare support for limits such as requests_per_hour, which require it to save
+// ratelimit.Windows.Counts. All stores in this module support them. storetest.RunCounting tests this support.
+//
+// With a store that lacks it, the gateway warns if the policy sets such a limit. It also needs two calls to count a
+// request against both its caller and its route.
 type LimitKeeper interface {
-	// KeepsLimits reports whether the store enforces a charge's Limits. It doesn't contact the server.
+	// KeepsLimits reports whether the store enforces Charge.Limits. It doesn't contact the database.
 	KeepsLimits() bool
 }
 
 // Describer is a Store that can tell an operator how safe its leases are.
 type Describer interface {
-	// Durability describes which failures leases can and can't survive under the server's current configuration. It
+	// Durability describes which failures the leases would survive, given the database's current configuration. It
 	// returns lines to print in a terminal, like "leases survive a restart of the gateway". A line that starts with
 	// "warning: " reports a configuration mistake.
 	Durability(ctx context.Context) ([]string, error)
@@ -69,8 +72,8 @@ type Copier interface {
 	Export(ctx context.Context) (Snapshot, error)
 
 	// Import raises fencing counters (it never lowers them) and adds leases according to MergeLease. The snapshot
-	// includes the counter for each lease's project and holds at most about 1,000 entries of each kind. A failed import
-	// may be partially applied and is safe to retry.
+	// includes the counter for each lease's project. It holds at most about 1,000 counters and 1,000 leases. A failed
+	// import may be partially applied and is safe to retry.
 	Import(ctx context.Context, s Snapshot) error
 }
 
@@ -94,8 +97,8 @@ type LockID struct {
 // ErrConflict means that an import would overwrite another lease.
 var ErrConflict = errors.New("the lock already has another lease")
 
-// MergeLease returns the lease that a lock should have after an import, or ErrConflict. If both are versions of the
-// same lease, the one that expires later wins.
+// MergeLease returns the lease that a lock should have after an import, or ErrConflict. If the current and imported
+// leases are versions of the same lease, the one that expires later wins.
 func MergeLease(current, imported lockcore.Lease, now time.Time) (lockcore.Lease, error) {
 	switch {
 	case !Observe(current, now).Held():

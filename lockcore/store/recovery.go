@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// ErrRecovering means that the store may have lost data and the gateways are restoring leases. For the few seconds this
-// takes, the only lock requests served are renewals and releases by current holders. It wraps ErrNotApplied and
-// ErrIsolated.
+// ErrRecovering means that the store may have lost data and the gateways are restoring leases. Recovery takes a few
+// seconds, during which the only lock requests served are renewals and releases by current holders. The error wraps
+// ErrNotApplied and ErrIsolated.
 var ErrRecovering = fmt.Errorf("%w: leases are being recovered (%w)", ErrNotApplied, ErrIsolated)
 
 // Recoverer is a Store that restores leases after its server loses data.
 type Recoverer interface {
-	// Recoveries returns this gateway's recovery statistics. It doesn't contact the server.
+	// Recoveries returns this gateway's recovery statistics. It doesn't contact the database.
 	Recoveries() Recoveries
 }
 
@@ -26,7 +26,8 @@ type Recoveries struct {
 	Forgotten  uint64   // unexpired leases dropped from memory for lack of space
 	Failure    string   // error currently preventing leases or releases from being restored, or ""
 
-	// OnlyReleasesFail is set if Failure affects only releases. No lease is missing, so no lock can get a second owner.
+	// OnlyReleasesFail is true if the error in Failure only prevents lost releases from being replayed. In that case no
+	// lease is missing from the store, so no lock can get a second owner.
 	OnlyReleasesFail bool
 
 	// LastConflict is when the gateway last found a conflict, in any recovery. It's zero if Conflicts is 0.
@@ -38,5 +39,5 @@ type Recovery struct {
 	At        time.Time // when the gateway noticed the loss
 	Cause     string    // kind of loss, such as "restart or failover"
 	Restored  uint64    // leases that the gateway restored
-	Conflicts uint64    // leases whose lock had already been granted again and so may have had two owners
+	Conflicts uint64    // locks that were granted again before their lease was restored, and so may have had two owners
 }

@@ -30,19 +30,19 @@ import (
 // Store decides lock requests. Implementations are safe for concurrent use.
 type Store interface {
 	// Decide counts one request and, if the quota admits it, runs the command. Both happen atomically, at a single
-	// instant on the store's clock. When Decide returns, the result is as durable as the store can make it. If the
-	// charge counts or returns a block of requests, or isn't plain (see Charge.IsPlain), the command is always
-	// lockcore.NoOp.
+	// instant on the store's clock. When Decide returns, the result is as durable as the store can make it.
 	//
-	// If a lock is released while a request is waiting for it at any gateway, the store invokes the callback from its
-	// Options on every gateway.
+	// Two kinds of charge always come with lockcore.NoOp: one that counts or refunds a batch of requests, and one for
+	// which Charge.IsPlain is false.
+	//
+	// If a lock is released while a request is waiting for it, the store notifies every gateway through the callback in Options.
 	//
 	// A refused request is a Decision, not an error. An error means that the store could not decide. It wraps
 	// ErrNotApplied if nothing was changed, or ErrUnknown if the command may have been applied. Decide never retries a
 	// command that may have been applied, and it returns soon after ctx is done.
 	Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (Decision, error)
 
-	// Ping returns an error unless the store can decide requests and won't lose leases.
+	// Ping returns an error if the store can't serve requests or is at risk of losing leases.
 	Ping(ctx context.Context) error
 
 	// Close ends pending calls and releases the store's resources.
@@ -69,13 +69,16 @@ type Decision struct {
 	At    time.Time // time of the decision on the store's clock
 	Quota ratelimit.Result
 	Lease lockcore.Result // zero if the quota was exceeded
-	Ended lockcore.Result // the lease ended by a release or force release, in the form of a read; zero if the lock was free
+	Ended lockcore.Result // the lease that a release or force release ended, as a read would report it; zero if the lock was free
 	Page  *Page           // result of an admitted lockcore.List; otherwise nil
 	Turn  lockcore.Turn   // zero unless the store is a LineKeeper
 
-	// Mark is a scheduled job's mark. It's zero unless the command sets lockcore.Job and the store supports jobs. For
-	// an acquire, it's the result of reading the mark. For a release, it's the mark that records the success, and its
-	// verdict is Granted if the mark is new and Observed otherwise.
+	// Mark describes the record of a scheduled job's last success. It's zero unless the command sets lockcore.Job and
+	// the store supports jobs.
+	//
+	// For an acquire, Mark is the result of reading that record. For a release, it confirms that the success is
+	// recorded. Its verdict is then Granted if this release wrote the record, or Observed if an existing record was
+	// kept.
 	Mark lockcore.Result
 }
 
@@ -113,9 +116,10 @@ var (
 	ErrUnknown = errors.New("may or may not have been applied by the store")
 )
 
-// Probe is a helper for implementing Ping. It acquires a lock, so it fails whenever a real acquire would. It then
-// releases the lock, because otherwise the next probe would merely extend the lease, which even a full store allows.
-// project must be an ID reserved for probes, such as uuid.Nil; see [IsProbe].
+// Probe is a helper for implementing Ping. It acquires a lock, so it fails whenever a real acquire would. The project
+// must be an ID reserved for probes, such as uuid.Nil; see [IsProbe].
+//
+// Probe then releases the lock. Otherwise the next probe would merely extend the lease, which succeeds even if the store is full.
 func Probe(ctx context.Context, s Store, project uuid.UUID) error {
 	charge := ratelimit.Charge{Project: project, Limit: math.MaxInt32}
 	command := lockcore.Command{Op: lockcore.Acquire, Key: "ping", Owner: uuid.Max, TTL: lockcore.MinTTL}

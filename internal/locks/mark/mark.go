@@ -1,9 +1,9 @@
-// Package mark defines the key and holder formats of marks, which record a scheduled job's last success.
+// Package mark defines the key and holder formats of a "mark", the record of a scheduled job's last success.
 //
-// When a job succeeds under the lock NAME, a lease on NAME.done is acquired and left to expire. The store treats it
-// like any other lease. However, no work runs under it, so it isn't shown as held and its expiry doesn't indicate a
-// crash. Its holder field contains the worker's name and the run's start time, as in
-// "cron-2 (started 2026-12-17T02:00:04.120Z)".
+// When a job succeeds under the lock NAME, a lease on NAME.done is acquired and left to expire. That lease is the mark,
+// and the store treats it like any other lease. However, no work runs under a mark, so it isn't shown as held and its
+// expiry doesn't indicate a crash. Its holder field contains the worker's name and the run's start time, as in "cron-2
+// (started 2026-12-17T02:00:04.120Z)".
 package mark
 
 import (
@@ -42,7 +42,8 @@ func By(holder string) string {
 	return holder
 }
 
-// Started extracts the run's start time from a mark's holder field. It returns ended if there is no valid start time.
+// Started extracts the run's start time from a mark's holder field. If the field has no valid start time, it falls back
+// to the given end time.
 func Started(holder string, ended time.Time) time.Time {
 	i := strings.LastIndex(holder, startPrefix)
 	if i < 0 {

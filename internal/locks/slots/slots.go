@@ -13,7 +13,7 @@ const Max = 100
 
 const infix = ".slot-"
 
-// Key returns the lock key of a slot. Slot 0 is the base itself.
+// Key returns the lock key of a slot. For slot 0, it returns the base key unchanged.
 func Key(base string, slot int) string {
 	if slot == 0 {
 		return base

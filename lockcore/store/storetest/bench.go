@@ -33,7 +33,7 @@ func Bench(b *testing.B, s store.Store) {
 	})
 }
 
-// Callers calls do from 64 goroutines and reports operations per second.
+// Callers runs the given function from 64 goroutines and reports operations per second.
 func Callers(b *testing.B, do func() error) {
 	b.ReportAllocs()
 	b.SetParallelism(BenchCallers / runtime.GOMAXPROCS(0))

@@ -15,9 +15,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// T is the time at which tests start, in the year 2112. In microseconds it exceeds 2^52, which exposes any loss of
-// precision. It's also far enough in the future that Redis, which expires keys by the real time, never expires a record
-// during a test.
+// T is the time at which tests start, in the year 2112. As a Unix time in microseconds it exceeds 2^52, which exposes
+// any loss of precision. A future date also keeps Redis from expiring records during a test, since Redis expires keys
+// by the real clock.
 var T = time.UnixMicro(1 << 52).Add(time.Minute).Truncate(time.Minute).UTC()
 
 // Lock tokens for tests.
@@ -26,7 +26,7 @@ var (
 	Other = uuid.MustParse("22222222-2222-4222-8222-222222222222")
 )
 
-// Held returns a lease that Me holds at the given time.
+// Held returns a lease that is owned by the test token [Me] and is held at the given time.
 func Held(now time.Time) lockcore.Lease {
 	return lockcore.Lease{
 		Owner: Me, FencingToken: 1, ExpiresAt: now.Truncate(time.Millisecond).Add(time.Minute), AcquiredAt: now.Truncate(time.Millisecond),
@@ -56,7 +56,7 @@ type TakeCase struct {
 	Ahead    int64
 }
 
-// In the files, times are relative to T: in milliseconds for leases, in
+// These types mirror the JSON test files. Times in those files are offsets from T, in milliseconds for leases and in
 // microseconds for fencing tokens and windows.
 type (
 	jsonLease struct {

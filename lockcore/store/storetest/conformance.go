@@ -324,7 +324,7 @@ func testReserve(t *testing.T, d *driver) {
 		{lockcore.ForceRelease, "key", Me, false},
 		{lockcore.Renew, "key", Other, false},
 		{lockcore.Release, "key", Other, false},
-		{lockcore.Release, "free", Me, false}, // succeeds, but the caller holds nothing
+		{lockcore.Release, "free", Me, false}, // releasing a free lock is valid, but only holders may use the reserve
 		{lockcore.Renew, "key", Me, true},
 		{lockcore.Release, "key", Me, true},
 		{lockcore.Release, "key", Me, false},

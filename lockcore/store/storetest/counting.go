@@ -13,8 +13,10 @@ import (
 )
 
 // RunCounting tests per-caller daily limits and counting requests in advance. For a store.LimitKeeper, it also tests
-// Charge.Limits. Each test calls open, which returns one Harness per gateway: several backed by the same data, or just
-// one if the store can't be shared.
+// Charge.Limits.
+//
+// Each test calls open, which must return one Harness per simulated gateway, all backed by the same data. If the store
+// can't be shared, open returns a single Harness.
 func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 	for name, run := range map[string]func(*testing.T, *gateways){
 		"a caller's day":                  testDay,
@@ -39,7 +41,7 @@ func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 // midnight is the start of the first UTC day after T.
 var midnight = time.Date(T.Year(), T.Month(), T.Day()+1, 0, 0, 0, 0, time.UTC)
 
-// gateways counts one project's forwarded requests, distributing them round-robin across the gateways.
+// gateways simulates several gateways that take turns counting one project's forwarded requests.
 type gateways struct {
 	drivers []*driver
 	project uuid.UUID
@@ -175,8 +177,8 @@ func testDayCallers(t *testing.T, g *gateways) {
 	}
 }
 
-// testBlock checks that the store saves the counter when a block is counted or returned. The algorithm itself is
-// covered by ratelimit/testdata/window.json.
+// testBlock checks that the store saves the counter when a batch of requests is counted in advance or refunded. The
+// algorithm itself is covered by ratelimit/testdata/window.json.
 func testBlock(t *testing.T, g *gateways) {
 	const limit = 1_000_000
 	g.setNow(T)

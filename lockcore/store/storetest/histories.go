@@ -97,7 +97,7 @@ func testRandomHistories(t *testing.T, d *driver) {
 
 			got := d.run(charge, command)
 			want := m.decide(charge, command, d.now)
-			want.Ended = got.Ended // Ended is optional, and testEnded checks it
+			want.Ended = got.Ended // stores may leave this field unset; testEnded checks it separately
 			if !reflect.DeepEqual(got, want) {
 				r.Fatalf("%v by %v at T%+v:\n got %+v\nwant %+v", command.Op, command.Owner, elapsed, got, want)
 			}

@@ -135,7 +135,7 @@ func testPeriodCallers(t *testing.T, g *gateways) {
 		}
 	}
 
-	// Leave space for exactly one more counter. Each of these callers uses 33.
+	// Fill the period's per-caller counters until only one more fits. Each caller below uses 33 counters.
 	many := make([]ratelimit.Limit, 33)
 	for i := range many {
 		many[i] = perCaller(9, period)

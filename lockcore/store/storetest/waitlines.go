@@ -137,7 +137,8 @@ func (p *poller) findsEnded() {
 	p.command.Poll.Ticket = ticket
 }
 
-// queue acquires the lock for Me, enqueues a waiter at each of the given gateways, and returns the waiters in order.
+// queue acquires the lock with the test token Me, then enqueues a waiter at each of the given gateways. It returns the
+// waiters in order.
 func (d *driver) queue(ttl time.Duration, gateways ...uint32) (waiters []*poller) {
 	d.t.Helper()
 	d.expect(lockcore.Granted, lockcore.Acquire, Me, ttl)
@@ -195,7 +196,7 @@ func testReservationTakeover(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1)
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
 	d.at(time.Second)
-	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl) // after a lapsed reservation
+	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl) // not a takeover, because only a reservation expired
 
 	d.at(6 * time.Second)
 	w = append(w, d.poller(1, 1), d.poller(2, 1))
@@ -269,7 +270,7 @@ func testEndedWait(_ *testing.T, d *driver) {
 	d.expectHeld(false)
 
 	d.expect(lockcore.Granted, lockcore.Acquire, w[2].command.Owner, ttl)
-	w[2].findsEnded() // an ended wait can't even extend its own lease
+	w[2].findsEnded() // refused even though this lock token now holds the lock
 }
 
 func testEndedReservation(_ *testing.T, d *driver) {

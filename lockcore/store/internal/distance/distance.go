@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Need describes the network time that a request to a remote server may need.
+// Need describes how much time a store request can spend on the network.
 type Need struct {
 	RoundTrip  time.Duration
 	RoundTrips int // worst-case number of round trips per request

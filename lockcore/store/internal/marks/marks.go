@@ -1,7 +1,8 @@
-// Package marks implements reading and writing a scheduled job's mark as a pure function; see lockcore.Job.
+// Package marks reads and writes a scheduled job's mark, the record of its last success; see lockcore.Job.
 //
-// It runs after lockcore.Step in the same transaction, so no other worker can get the lock after the lease ends but
-// before the mark is written. The mark takes the place of that lease, so it needs no extra space.
+// The logic is a pure function that runs after lockcore.Step, in the same transaction. No other worker can therefore
+// get the lock between the release and the writing of the mark. The mark needs no extra space in the store, because the
+// release has just removed a lease.
 package marks
 
 import (
@@ -18,8 +19,9 @@ import (
 var Script string
 
 // Step returns the mark's new state and the value for store.Decision.Mark. s.Lease is the mark's current record.
-// endsOwnLease indicates whether the command actually ended the caller's lease on the job's lock. The verdict alone
-// doesn't show this, because releasing a free lock succeeds with any lock token.
+//
+// endsOwnLease indicates whether the command actually ended the caller's lease on the job's lock. A Released verdict
+// isn't proof of that, because releasing a free lock succeeds with any lock token.
 func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time) (lockcore.State, lockcore.Result) {
 	current := store.Observe(s.Lease, now)
 	if c.Op != lockcore.Release {
@@ -40,8 +42,8 @@ func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time
 		return s, current
 	}
 
-	// Replace the old mark with a lease that lasts one period, backdated to the end of the run. Backdating also moves
-	// the deadline earlier, so cap the expiry at the new deadline.
+	// Replace the old mark with a lease that lasts one period, and backdate its AcquiredAt to the end of the run. A
+	// lease's deadline is computed from AcquiredAt, so it moves back too. Make sure the expiry doesn't exceed it.
 	s.Lease = lockcore.Lease{}
 	s, _ = lockcore.Step(s, lockcore.Command{Op: lockcore.Acquire, Owner: c.Owner, Holder: c.Holder, TTL: c.Job.Period}, now)
 	s.Lease.AcquiredAt = ended

@@ -10,9 +10,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// A reservation's owner is a UUID whose first eight bytes are the waiter's fingerprint. The rest are zero, except that
-// the last byte is 1 if the lock's last real lease expired. In that case, the lease that follows the reservation is a
-// takeover.
+// A reservation's owner is a UUID whose first eight bytes are the waiter's fingerprint. The remaining bytes are zero,
+// except for a flag in the last byte. The flag is 1 if the lock's last real lease expired instead of being released, so
+// that the next lease can be reported as a takeover.
 
 const holder = "next in line" // the holder of every reservation; lockcore.Result.Reserved expects this text
 
@@ -35,8 +35,8 @@ func isFree(l lockcore.Lease, now time.Time) bool { return !store.Observe(l, now
 // hidesExpiry reports whether a reservation overwrote an expired lease.
 func hidesExpiry(reservation lockcore.Lease) bool { return reservation.Owner[15] == 1 }
 
-// correct changes TakenOver to Granted if what expired was a reservation rather than a real lease. before is the lock's
-// record before the command.
+// correct changes a TakenOver verdict to Granted if only a reservation expired, not a real lease. The second argument
+// is the lock's record as it was before the command.
 func correct(v lockcore.Verdict, before lockcore.Lease) lockcore.Verdict {
 	if v == lockcore.TakenOver && isReservation(before) && !hidesExpiry(before) {
 		return lockcore.Granted
@@ -44,8 +44,8 @@ func correct(v lockcore.Verdict, before lockcore.Lease) lockcore.Verdict {
 	return v
 }
 
-// lapsed returns the reservation backdated so that its grace period is over, which frees the lock. Releasing it instead
-// would delete the record, including the byte that hidesExpiry reads.
+// lapsed returns an expired copy of the reservation, backdated so that the lock is free. A release would free the lock
+// too, but it would delete the record and lose the flag that hidesExpiry reads.
 func lapsed(reservation lockcore.Lease, now time.Time) lockcore.Lease {
 	reservation.ExpiresAt = now.Truncate(time.Millisecond).Add(-lockcore.Grace)
 	reservation.AcquiredAt = reservation.ExpiresAt

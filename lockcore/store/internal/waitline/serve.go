@@ -33,7 +33,7 @@ type Records struct {
 // Outcome is a decision together with the changes that the store must apply.
 type Outcome struct {
 	Records            // new state; the store saves what changed and deletes Line if it's empty
-	LineEnd  time.Time // when Line expires; set if it changed
+	LineEnd  time.Time // expiry time of the queue record; set only if the record changed
 	Notices  []Notice  // notices to broadcast to all gateways
 	Decision store.Decision
 }
@@ -62,8 +62,8 @@ func Name(c lockcore.Command) string {
 // NameOf returns the name of a lock's wait queue.
 func NameOf(key string) string { return slots.RangeOf(key, 0).Line() }
 
-// CountWaiters fills in the Waiting field of each lock. recordOf looks up a queue's record by name. It's called once
-// per queue, even if several slots share it.
+// CountWaiters fills in the Waiting field of each lock. It calls recordOf to look up a queue's record by name. Each
+// queue is looked up only once, even if several slots share it.
 func CountWaiters(locks []store.Lock, recordOf func(name string) string, now time.Time) {
 	ms := now.UnixMilli()
 	lines := map[string]*line{}
@@ -99,7 +99,7 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 	v.Records = before
 	v.Leases = slices.Clone(before.Leases)
 	if command.Job.Marked {
-		v.Leases = v.Leases[:1] // exclude the mark so that it's never given to a waiter
+		v.Leases = v.Leases[:1] // the job's mark isn't a lock, so keep it from being offered to a waiter
 	}
 	if !v.leavesLineAlone() {
 		v.line = open(before.Line, v.ms)
@@ -129,7 +129,7 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 		return v.Outcome
 	}
 
-	// Append the mark to v.Leases only after settle, which would otherwise offer it to waiters as a lock.
+	// v.settle offers every free entry in v.Leases to the waiters, so append the job's mark only afterward.
 	jobMark := v.stepMark(before.Leases[1])
 	v.settle(chosen)
 	v.Leases = append(v.Leases, jobMark)
@@ -157,8 +157,8 @@ type visit struct {
 	report  lockcore.Turn // returned as Decision.Turn
 }
 
-// polls reports whether the command is an acquire that waits in the queue. leaves reports whether it's a release that
-// takes a waiter out of the queue early.
+// The polls method reports whether the command is an acquire that waits in the queue. The leaves method reports whether
+// it's a release that takes a waiter out of the queue early.
 func (v *visit) polls() bool  { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Acquire }
 func (v *visit) leaves() bool { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Release }
 
@@ -205,7 +205,8 @@ func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
 }
 
 // pick chooses the lock for an acquire. It prefers the caller's own lease, then its reservation, then a free lock that
-// no earlier waiter is entitled to. Failing that, the caller is Queued for the lock that expires soonest.
+// no earlier waiter is entitled to. If there is no such lock, pick returns the one that expires soonest, along with
+// lockcore.Queued.
 func (v *visit) pick() (int, lockcore.Waiting) {
 	isOwn := func(l lockcore.Lease) bool { return l.Owner == v.command.Owner && !isFree(l, v.now) }
 	if i := slices.IndexFunc(v.Leases, isOwn); i >= 0 {
@@ -252,8 +253,8 @@ func (v *visit) findsWaitEnded() bool {
 	return isRepeat && i >= 0 && v.line.places[i].state == ended
 }
 
-// endWait ends the wait that uses this release's lock token and reports whether there was one. If the waiter has a
-// reservation on a different slot, its pending request will drop it.
+// endWait ends the wait that uses this release's lock token and reports whether there was one. A release covers only
+// one slot. If the waiter has a reservation on another slot, its pending acquire drops that reservation later.
 func (v *visit) endWait() bool {
 	i := v.line.find(v.command.Waiter)
 	if i < 0 || v.line.places[i].state == ended {
@@ -307,8 +308,9 @@ func (v *visit) enter() {
 	}
 }
 
-// dropStale marks places as absent if they are ahead of the caller and have the same gateway and slot range. The caller
-// is that gateway's oldest request, so those requests must have ended without notifying the store.
+// dropStale cleans up after requests that ended without notifying the store. It runs when the caller is its gateway's
+// oldest request for this slot range. Any earlier place with the same gateway and range must then be stale, so
+// dropStale marks it as absent.
 func (v *visit) dropStale() {
 	own := v.line.places[v.own]
 	for i := range v.own {
@@ -319,8 +321,8 @@ func (v *visit) dropStale() {
 	}
 }
 
-// leave marks the caller's place as absent and expires its reservation. It can't end a real lease, because choose
-// passes only a NoOp to Step.
+// leave marks the caller's place as absent and expires its reservation. Leaving never ends a real lease, because
+// v.choose replaces the release command with a NoOp.
 func (v *visit) leave() {
 	if i := v.line.find(v.command.Waiter); i >= 0 {
 		p := &v.line.places[i]
@@ -384,7 +386,8 @@ func (v *visit) describe(chosen int) {
 	v.Decision.Turn = v.report
 }
 
-// updateOwnPlace removes the caller's place unless the caller was refused. It pauses the place if the poll timed out.
+// updateOwnPlace removes the caller from the queue, unless it was refused because the lock is held. A refused caller
+// keeps its place, which is paused if the poll has timed out.
 func (v *visit) updateOwnPlace(refused bool) {
 	if !refused {
 		v.line.places = slices.Delete(v.line.places, v.own, v.own+1)
@@ -411,8 +414,8 @@ func (v *visit) heartbeat(keepsPlace bool) gateway {
 	return g
 }
 
-// reserveFreeLocks reserves each free lock for the first present waiter that can use it. It marks that waiter as
-// absent, so one that never claims its lock delays the others only once.
+// reserveFreeLocks reserves each free lock for the first present waiter that can use it. It then marks that waiter as
+// absent. If the waiter never claims the lock, it is skipped next time instead of delaying the others again.
 func (v *visit) reserveFreeLocks() {
 	waiters := slotAssigner{line: &v.line, ms: v.ms}
 	for i, lease := range v.Leases {

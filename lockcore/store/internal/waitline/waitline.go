@@ -5,10 +5,10 @@ import "slices"
 // These durations are in milliseconds.
 const (
 	silence     = 2000   // time without a heartbeat before a gateway is considered dead
-	longestPoll = 60_000 // maximum poll duration; more time remaining means that the clock was set back
+	longestPoll = 60_000 // maximum poll duration; a poll that seems longer means the clock was set back
 	keepAbsent  = 65_000 // how long a place is kept after its poll has ended
 	pause       = 5000   // maximum gap between two polls of the same wait
-	shortPause  = 500    // how long after a poll a waiter still counts toward other waiters' positions
+	shortPause  = 500    // how long a waiter between polls is still included in queue positions
 )
 
 const (
@@ -174,8 +174,8 @@ func (l *line) position(index int, ms int64) int {
 	return position
 }
 
-// waiting returns the number of waiters that can use a slot. If the queue has overflowed, some waiters aren't in it, so
-// the total reported by the gateways is used if it's higher.
+// waiting returns the number of waiters that can use a slot. A queue that has overflowed is missing some waiters. In
+// that case, the result is at least the total that the gateways reported in their heartbeats.
 func (l *line) waiting(slot int, ms int64) int {
 	present, reported := 0, 0
 	for i := range l.places {
