@@ -16,10 +16,11 @@ type Progress struct {
 	Warnings    []string // warnings returned by the registry
 }
 
-// Apply makes the planned registry calls, stopping at the first failure. It calls report after each success, never concurrently.
+// Apply makes the planned registry calls, stopping at the first failure. It calls report after each success. Calls to
+// report never overlap.
 //
-// Revocations and expirations go first, so that a failure on another row can't leave those keys active. This also frees
-// up capacity for new keys.
+// Revocations and expirations go first, so that a failure on another row can't leave those keys active. This also makes
+// room for new keys under each project's key limit.
 func (p *Plan) Apply(ctx context.Context, report func(Progress)) error {
 	a := applier{report: report, total: len(p.ends) + len(p.projects) + len(p.adoptions) + len(p.changes)}
 	a.run(ctx, p.ends, p.end)
@@ -45,7 +46,8 @@ type applier struct {
 	err  error // the first error
 }
 
-// run runs call concurrently for each step. It waits for in-flight calls even after an error, so that their outcome is known.
+// run executes the steps concurrently, passing each one to the call function. Even after an error, it waits for
+// in-flight calls so that their outcome is known.
 func (a *applier) run(ctx context.Context, steps []step, call func(context.Context, step) ([]string, error)) {
 	var calls sync.WaitGroup
 	defer calls.Wait()

@@ -80,9 +80,11 @@ var (
 	}
 )
 
-// parseDate accepts a date only if every matching layout yields the same day. It doesn't infer the day/month order from
-// other rows, because spreadsheets convert only the cells that are valid in their locale. Guessing is also risky: an
-// expiry that was set too early can't be extended.
+// parseDate parses a date, rejecting ambiguous ones like 03/04/2030.
+//
+// It doesn't infer the day/month order from other rows. A spreadsheet reformats only the dates that are valid in its
+// locale, so one column can mix both orders. A wrong guess could also be permanent, because an expiry that was set too
+// early can't be extended.
 func parseDate(text string) (time.Time, error) {
 	text = weekday.ReplaceAllString(text, "")
 	text = ordinal.ReplaceAllString(text, "$1")

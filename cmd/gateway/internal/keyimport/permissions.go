@@ -9,9 +9,9 @@ import (
 	"unicode"
 )
 
-// leftoverEscape matches a permission that is still escaped after decoding and so wouldn't match any route. Database
-// shells cause this by doubling the backslashes in stored JSON and printing line breaks as \n. Names like App\Order are
-// fine.
+// leftoverEscape matches a permission that still contains an escape sequence after decoding. Such a permission wouldn't
+// match any route. Database shells add these escapes when they double the backslashes in stored JSON or print line
+// breaks as \n. The pattern doesn't match names like App\Order.
 var leftoverEscape = regexp.MustCompile(`\\[/\\]|\\u[[:xdigit:]]{4}|^\\n(\\t|\s)`)
 
 // parsePermissions parses a comma- or space-separated list, a PostgreSQL array or a JSON array. On success, the result

@@ -140,7 +140,8 @@ func (p *planner) skip(n note, s step) {
 	p.unchanged++
 }
 
-// addLiveKey plans the adoption or update of a key that should be live. known is nil if the key is new.
+// addLiveKey plans the adoption or update of a key that should be live. The "known" argument is the registry's record
+// of the key, or nil if the key is new.
 func (p *planner) addLiveKey(s step, known *manager.Key) {
 	if s.lacksZone {
 		p.note(inUTC, s)
@@ -166,7 +167,8 @@ func (p *planner) addLiveKey(s step, known *manager.Key) {
 	}
 }
 
-// addProject plans the creation of a live key's project, if necessary. known is nil if the project is new.
+// addProject plans the creation of a live key's project, if necessary. The "known" argument is the registry's record of
+// the project, or nil if the project is new.
 func (p *planner) addProject(s step, known *manager.Project) error {
 	if first := p.byProject[s.projectID]; first != nil {
 		if first.plan != s.plan {

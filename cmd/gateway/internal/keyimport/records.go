@@ -20,9 +20,11 @@ type record struct {
 // separatorHint matches a leading "sep=" line, which tells Excel which separator the file uses.
 var separatorHint = regexp.MustCompile(`^"?(?i:sep)=."?[,;\t]*\n`)
 
-// readRecords splits a file into cells. A tab- or pipe-separated file may come from a database shell, which treats
-// quotes as ordinary characters. The csv package's LazyQuotes option is unsuitable for such files because it can
-// swallow rows.
+// readRecords splits a file into cells.
+//
+// A tab- or pipe-separated file may come from a database shell, which prints quotes as ordinary characters. If such a
+// file doesn't parse properly as CSV, it's split at every separator instead. The csv package's LazyQuotes option is no
+// substitute, because it can merge several rows into one cell.
 func readRecords(text string) ([]record, error) {
 	text = separatorHint.ReplaceAllString(text, "\n")
 	separator := findSeparator(text)

@@ -74,7 +74,7 @@ func parseRow(c cells) (r Row, err error) {
 	if err := cmp.Or(c.checkSecret(hash, r.inner), checkProject(r.project)); err != nil {
 		return r, err
 	}
-	if r.hasEnded(time.Now()) { // it won't be adopted, so the rest doesn't matter
+	if r.hasEnded(time.Now()) { // a revoked or expired key won't be adopted, so skip the remaining checks
 		return r, nil
 	}
 
@@ -113,7 +113,8 @@ var (
 	saltedHash    = regexp.MustCompile(`^(\$(2[abxy]|argon2|scrypt|pbkdf2|apr1|[156y]\$)|(pbkdf2|bcrypt|argon2|scrypt|sha\d+)[\w:]*\$)`)
 )
 
-// checkKey rejects a key that the gateway would never look up. The registry can't check this because it sees only the hash.
+// checkKey rejects a key that could never authenticate as an adopted key. The registry can't check this because it sees
+// only the hash.
 func checkKey(key string) error {
 	switch issuedkey.FormOf([]byte(key)) {
 	case issuedkey.Issued:
@@ -133,7 +134,7 @@ func checkKey(key string) error {
 	return nil
 }
 
-// checkSecret rejects a row whose key also appears in a column that the registry would store.
+// checkSecret rejects a row whose key also appears in another column, which the registry would store in plain text.
 func (c cells) checkSecret(hash issuedkey.Hash, inner []issuedkey.Hash) error {
 	key := c.get(keyColumn)
 	for _, column := range []string{projectColumn, planColumn, labelColumn, permissionsColumn} {
@@ -160,7 +161,7 @@ func checkProject(text string) error {
 
 func asUUID(text string) (id uuid.UUID, isUUID bool) {
 	id, _ = uuid.Parse(text)
-	return id, uuid.Validate(text) == nil // Parse would ignore any two characters around a UUID
+	return id, uuid.Validate(text) == nil // Parse alone is too lax: it accepts any two characters in place of braces
 }
 
 // adoption builds the adoption request for a row. Columns missing from the file are omitted so that an existing key

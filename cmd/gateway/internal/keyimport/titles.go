@@ -13,8 +13,9 @@ import (
 // firstSeparator matches a header's first column name and captures the separator after it.
 var firstSeparator = regexp.MustCompile(`\w[^,;\t|\n]*([,;\t|])`)
 
-// findSeparator returns the separator of the first line that contains at least two known column names, since a title
-// may contain a different separator. If there is no such line, it returns the first separator in the file.
+// findSeparator returns the separator used in the header, which is the first line with at least two known column names.
+// Title lines above the header are ignored because they may contain a different separator. If there is no header, it
+// returns the first separator in the file.
 func findSeparator(text string) string {
 	const searchedBytes = 64 << 10 // a large file without a header should fail quickly
 
@@ -44,8 +45,9 @@ func countColumns(cells []string) (count int) {
 	return count
 }
 
-// cutTitles splits off leading rows with only one non-empty cell, provided the next row looks like a header. They are
-// safe to skip because adopting or revoking a key requires two cells: the key and its project.
+// cutTitles splits off the title rows above the header. A title is a leading row with only one non-empty cell. Such a
+// row can't describe a key, because that takes two cells: the key and its project. If the row after the titles doesn't
+// look like a header, nothing is split off.
 func cutTitles(records []record) (titles, table []record) {
 	header := slices.IndexFunc(records, record.hasSeveralValues)
 	if header < 0 || countColumns(records[header].cells) == 0 {

@@ -39,7 +39,7 @@ func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 		case err != nil:
 			return err
 		case mark.Is(lock.Key):
-			if v.OlderThan == 0 { // OlderThan looks for stuck work, but marks record finished work
+			if v.OlderThan == 0 { // OlderThan is for finding stuck work, so it excludes finished jobs
 				marks = append(marks, lock)
 			}
 		case max(0, time.Since(lock.AcquiredAt)) >= v.OlderThan: // the gateway's clock may be ahead of this one

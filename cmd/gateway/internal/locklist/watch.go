@@ -51,8 +51,8 @@ func (v View) Watch(ctx context.Context, client *locks.Client, out, stderr io.Wr
 	return nil
 }
 
-// isOutage reports whether err is probably temporary. shown indicates that a list has already been printed, in which
-// case the settings are known to work and any network error is considered temporary.
+// isOutage reports whether err is probably temporary. If shown is true, an earlier request succeeded and proved that
+// the settings work, so any network error counts as temporary.
 func isOutage(err error, shown bool) bool {
 	if e, ok := errors.AsType[*locks.Error](err); ok {
 		return e.Status >= 500 || e.Status == http.StatusTooManyRequests

@@ -15,8 +15,9 @@ const maxSample = 1 << 14
 
 // Copies detects duplicate events, such as those from overlapping files. The zero value is ready to use.
 //
-// After maxSample events, it samples only those whose hash has enough trailing zero bits. A duplicate has the same hash
-// as the original, so either both are sampled or neither is, however far apart they are.
+// Beyond maxSample distinct events, it tracks only a sample: the events whose hash ends in a certain number of zero
+// bits. A duplicate has the same hash as its original, so either both are sampled or neither is, no matter how far
+// apart they are in the input.
 type Copies struct {
 	sample   map[uint64]int64 // duplicate counts by event hash
 	zeroBits int              // one in 2^zeroBits events is sampled

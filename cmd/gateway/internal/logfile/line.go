@@ -18,7 +18,8 @@ func parse(line []byte) (*audit.Entry, Flaw) {
 		return nil, mixedWithGzip
 	}
 
-	// Fast path for nearly all events. The search for msg omits the opening quote, which would make it stop at every field.
+	// Fast path for plain events, which make up nearly all lines. Searching for `msg"` is faster than searching for
+	// `"msg"`, whose opening quote would partially match at every field.
 	mayWrapText := bytes.Contains(object, []byte(`{\"`))
 	mayBeServiceLog := bytes.Contains(object, []byte(`msg"`))
 	if !mayWrapText && !mayBeServiceLog {
@@ -32,7 +33,8 @@ func parse(line []byte) (*audit.Entry, Flaw) {
 		return nil, flawOfText(line)
 	}
 
-	// Prefer the wrapped event. The wrapper may repeat the event's fields, but with the shipper's own timestamp.
+	// If a log shipper has wrapped the event, prefer the inner object. The wrapper may repeat the event's fields, but
+	// its timestamp is the shipper's.
 	wrapped, inner := members.wrapped()
 	if wrapped == nil {
 		return members.event(object)
@@ -81,7 +83,7 @@ func decode(object []byte) (e *audit.Entry, badField string) {
 		return e, ""
 	case e.Operation == "":
 		return nil, "operation"
-	case e.Operation == audit.Forward && e.Status == 0: // it would count as a success
+	case e.Operation == audit.Forward && e.Status == 0: // without a status, the request would look successful
 		return nil, "status"
 	}
 	return e, ""
@@ -100,8 +102,9 @@ func membersOf(text []byte) (m members) {
 
 func (m members) has(name string) bool { return m[name] != nil }
 
-// isServiceLog reports whether the object comes from the service log, whose lines may also have an operation field.
-// Checking for level isn't enough because shippers add that field to events.
+// isServiceLog reports whether the object comes from the service log, whose lines can resemble audit events because
+// they may have an "operation" field. A "level" field alone proves nothing, because log shippers add it to audit events
+// too.
 func (m members) isServiceLog() bool { return m.has("level") && m.has("msg") }
 
 // event decodes object as an event or returns its flaw. m must hold the fields of object.
@@ -134,8 +137,8 @@ func (m members) looksLikeEvent() bool {
 // wrapperMembers lists the fields in which Docker, Fluent Bit, CloudWatch, journald and Loki store the original line.
 var wrapperMembers = []string{"log", "message", "MESSAGE", "line"}
 
-// wrapped returns the JSON object stored in one of the wrapperMembers, either nested or encoded as a string. The object
-// must be the field's entire value. wrapped returns nil if there is none.
+// wrapped returns the JSON object stored in one of the wrapperMembers fields, or nil if there is none. The object may
+// be nested or encoded as a string, but it must be the field's entire value.
 func (m members) wrapped() (object []byte, inner members) {
 	if m.isServiceLog() {
 		return nil, nil

@@ -12,7 +12,7 @@ type Receipt struct {
 	Time   time.Time `json:"time"`
 }
 
-// Accept acknowledges the loss of any confirmed changes that are missing from the registry and returns their receipts.
+// Accept acknowledges that the registry has lost changes it had confirmed. It returns the receipts of the lost changes, if any.
 func (c *Client) Accept(ctx context.Context) ([]Receipt, error) {
 	var response struct {
 		Accepted []Receipt `json:"accepted"`

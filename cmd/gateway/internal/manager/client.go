@@ -43,8 +43,8 @@ var (
 
 // IsNotManager reports whether the registry rejected the key because it isn't a manager key.
 //
-// A rejection by a route has the same status and code, so only the message tells them apart. The registry's message
-// mentions GATEWAY_REGISTRY_MANAGERS in every release.
+// A proxied route can reject a request with the same status and code, so this function checks the message. In every
+// release, the registry's message mentions GATEWAY_REGISTRY_MANAGERS.
 func IsNotManager(err error) bool {
 	response, ok := errors.AsType[*locks.Error](err)
 	return ok && response.Status == http.StatusForbidden && strings.Contains(response.Message, "GATEWAY_REGISTRY_MANAGERS")
@@ -56,7 +56,8 @@ type Client struct {
 	http      http.Client
 }
 
-// New returns a client that authenticates with a manager key. Errors don't quote either argument, in case the user swapped them.
+// New returns a client that authenticates with a manager key. Errors quote neither the key nor the URL, because a user
+// who swapped the two would otherwise see the key printed.
 func New(gatewayURL, key string) (*Client, error) {
 	u, err := url.Parse(gatewayURL)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
@@ -86,7 +87,8 @@ type call struct {
 	isExpected   func() bool // reports whether result is what the registry would have sent
 }
 
-// do performs a call. If the outcome of a change is unknown, it retries once, unless a retry could issue a second key.
+// do performs a call, retrying once if the outcome of a change is unknown. POST requests other than adoptions aren't
+// retried, because repeating one could issue a second key.
 func (c *Client) do(ctx context.Context, r call) error {
 	_, isAdoption := r.body.(Adoption)
 	isRepeatable := r.method != http.MethodPost || isAdoption
@@ -96,7 +98,7 @@ func (c *Client) do(ctx context.Context, r call) error {
 		return err
 	}
 
-	// If the retry fails, the outcome of the first attempt is still unknown.
+	// If the retry fails too, return the first error, because the first attempt may still have been applied.
 	if c.attempt(ctx, r) != nil {
 		return err
 	}
@@ -161,7 +163,8 @@ func (r call) refusal(response *http.Response, body []byte) error {
 		RequestID: response.Header.Get("X-Volcano-Request-Id"),
 	}
 
-	// A real registry never returns 404 for the project list and never contacts the upstream.
+	// A registry never returns 404 for the project list and never reports an upstream error. Either one means that the
+	// request didn't reach a registry.
 	isListMissing := status == http.StatusNotFound && strings.HasPrefix(r.path, "/projects?")
 	switch {
 	case isListMissing || decoded.Code == middleware.CodeUpstream || decoded.Code == middleware.CodeUpstreamTimeout:

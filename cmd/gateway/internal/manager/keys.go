@@ -106,8 +106,8 @@ func (c *Client) Expire(ctx context.Context, project uuid.UUID, id string, at ti
 	return k, err
 }
 
-// keyPath returns a key's URL path. It rejects IDs like "..", which a load balancer may resolve to the project's path.
-// Revoking such a key would then remove the project.
+// keyPath returns a key's URL path. It rejects IDs like "..", because a load balancer may normalize
+// /projects/ID/keys/.. to /projects/ID. A DELETE meant to revoke the key would then remove the whole project.
 func keyPath(project uuid.UUID, id string) (string, error) {
 	if slices.Contains(strings.Split(id, "/"), "..") || id == "." {
 		return "", errors.New("this key id can't be part of a URL; add it to revoked_keys in the policy file")

@@ -117,8 +117,8 @@ func pages[T any, P entry[T]](ctx context.Context, c *Client, list string, query
 	}
 }
 
-// page returns one page of a list and the cursor for the next page. The entries are in the JSON field named after the
-// last segment of the list's path.
+// page returns one page of a list and the cursor for the next page. The response field that holds the entries is named
+// after the last path segment, such as "keys" for /projects/ID/keys.
 func page[T any, P entry[T]](ctx context.Context, c *Client, list string, query url.Values) (entries []T, next string, err error) {
 	var members Members
 	err = c.do(ctx, call{http.MethodGet, list + "?" + query.Encode(), nil, &members, func() bool {

@@ -15,8 +15,8 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// NoWaitGiven is the value of Options.Wait when --wait is omitted. The wait is then a third of Options.Every if that is
-// set, and unlimited otherwise.
+// NoWaitGiven is the value of Options.Wait when --wait is omitted. In that case, a job with --every waits for up to a
+// third of its interval, and any other command waits indefinitely.
 const NoWaitGiven time.Duration = math.MaxInt64
 
 // Options specifies what to run and under which lock. See the "gateway run" flags for details.
@@ -35,9 +35,11 @@ type Options struct {
 	Holder                          string
 }
 
-// DefaultTTL returns the TTL to use when --ttl is omitted. For a scheduled job, the TTL is short enough that a dead
-// worker's lease expires while another worker is still waiting to take over, but never less than three grace periods.
-// The client packages shorten their default in the same way.
+// DefaultTTL returns the TTL to use when --ttl is omitted.
+//
+// A frequent scheduled job gets a shorter TTL, as it does in the client packages. If its worker dies, the lease then
+// expires while another worker is still waiting to take over. A scheduled job's default is never less than three grace
+// periods.
 func (o Options) DefaultTTL() time.Duration {
 	const usual = 30 * time.Second
 	if o.Every == 0 {
@@ -47,8 +49,8 @@ func (o Options) DefaultTTL() time.Duration {
 	return max(forStandby, 3*o.Grace)
 }
 
-// DefaultGrace returns the grace period to use if --grace isn't given. It's short enough that a failed renewal is retried
-// before the command is stopped.
+// DefaultGrace returns the grace period to use when --grace is omitted. The command is told to stop one grace period
+// before its lease expires, so the default is short enough to leave time for retrying a failed renewal.
 func (o Options) DefaultGrace() time.Duration { return min(10*time.Second, o.TTL/6) }
 
 // survivableOutage returns how long the command keeps running in an outage that begins just as a renewal is due.
@@ -59,9 +61,10 @@ func (o Options) survivableOutage() time.Duration {
 	return (o.TTL - latestRenewal - margin - o.Grace).Truncate(100 * time.Millisecond)
 }
 
-// CorrectOverdue fixes an Overdue that is set but shorter than Every by adding Every to it, and returns a warning if it
-// did so. Overdue is measured from the last success, so such a value would make the job overdue before every scheduled
-// run. The user must have meant the time since a missed run.
+// CorrectOverdue adjusts an --overdue value that is shorter than --every and returns a warning if it did so.
+//
+// The --overdue time is measured from the last success, so such a value would make the job overdue before every
+// scheduled run. The user must have meant the time since a missed run, so the --every interval is added to it.
 func (o *Options) CorrectOverdue() (warning string) {
 	if o.Overdue == 0 || o.Overdue >= o.Every {
 		return ""
@@ -145,7 +148,7 @@ func (o Options) checkJob() error {
 // isJob reports whether the command is a job, meaning that other machines skip it once it has succeeded.
 func (o Options) isJob() bool { return o.Once != 0 || o.Every != 0 }
 
-// isWatched reports whether this run asks the gateway to watch the job.
+// isWatched reports whether this run asks the gateway to monitor the job for failed and overdue runs.
 func (o Options) isWatched() bool { return o.Every != 0 || o.Overdue != 0 }
 
 // holderName returns the lock holder name that other clients see while the command runs.

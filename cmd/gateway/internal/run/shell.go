@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/shell"
 )
 
-// builtIns maps each built-in that only changes the shell's state to a shell that provides it.
+// builtIns lists the shell built-ins whose only effect is to change the shell's state. Each maps to a shell that provides it.
 var builtIns = map[string]string{
 	"cd": "sh", "umask": "sh", "ulimit": "sh", "export": "sh", "unset": "sh", "set": "sh", ".": "sh",
 	"source": "bash", "pushd": "bash",
@@ -46,12 +46,12 @@ func (o Options) checkCommand() (text string, code int) {
 	return explain(err, name)
 }
 
-// commandWarning returns a warning if the command only tests a condition, which is how many crontab lines start. With
-// `gateway run job -- test -x job && job`, every machine runs the job without the lock. This isn't an error because the
-// user may really want to run only the test.
+// commandWarning returns a warning if the command only tests a condition, as the start of a crontab line often does. In
+// `gateway run job -- test -x job && job`, the lock covers only the test, so every machine then runs the job without
+// the lock. This isn't an error because the user may really want to run only the test.
 func (o Options) commandWarning() string {
 	start := o.Command[0]
-	name := strings.TrimPrefix(strings.TrimPrefix(start, "/usr/bin/"), "/bin/") // ./test is the user's own program
+	name := strings.TrimPrefix(strings.TrimPrefix(start, "/usr/bin/"), "/bin/") // keep other prefixes: ./test is a user's program
 
 	// Omit the arguments, which may contain secrets.
 	var line string
@@ -74,10 +74,11 @@ func isMissing(err error) bool {
 }
 
 // isNoOpBuiltIn reports whether the command would succeed without having any effect. macOS and Red Hat ship some shell
-// built-ins as executables, so with `gateway run job -- cd /app && ./job`, every machine would run ./job without the
-// lock.
+// built-ins, such as cd, as executables. On those systems, the cd in `gateway run job -- cd /app && ./job` would
+// succeed, and every machine would then run ./job without the lock.
 //
-// Built-ins that can be useful on their own are still allowed, such as command, read, or ulimit -n, which prints a limit.
+// It returns false for built-ins that can be useful on their own, such as "command", "read" or "ulimit -n" (which
+// prints a limit).
 func isNoOpBuiltIn(command []string) bool {
 	switch command[0] {
 	case "cd":
@@ -88,8 +89,8 @@ func isNoOpBuiltIn(command []string) bool {
 	return false
 }
 
-// builtInExample returns an example shell line that starts with the given built-in. The rest is a placeholder because
-// the calling shell has usually consumed that part of the original line.
+// builtInExample returns an example shell line that starts with the given built-in, like "cd /app && COMMAND". COMMAND
+// is a placeholder, because the calling shell doesn't pass on what the user typed after &&.
 func builtInExample(command []string) string {
 	if command[0] == "export" { // its values may be secrets
 		return "export ... && COMMAND"

@@ -20,8 +20,9 @@ func conflicts(source, target content) (found []string) {
 	return found
 }
 
-// outdated lists the locks that are held only in the source and whose project has been granted newer leases in the
-// target. Their holders may have released them in the target after an earlier copy.
+// outdated lists the source's locks that may be stale. A lock is listed if it isn't held in the target and the target
+// has granted newer leases in the same project. This suggests that the lock was copied earlier and then released in the
+// target.
 func outdated(source, target content) (found []string) {
 	for id := range source.Leases {
 		if _, held := target.Leases[id]; !held && target.Fences[id.Project] > source.Fences[id.Project] {
@@ -31,8 +32,8 @@ func outdated(source, target content) (found []string) {
 	return found
 }
 
-// onlyInTarget lists the locks that are held only in the target. They may have been released in the source after an
-// earlier copy in the other direction.
+// onlyInTarget lists the locks that are held only in the target. These may be stale: an earlier migration may have
+// copied them from the target to the source, where their holders then released them.
 func onlyInTarget(source, target content) (found []string) {
 	for id, lease := range target.Leases {
 		if _, held := source.Leases[id]; !held {
@@ -42,8 +43,8 @@ func onlyInTarget(source, target content) (found []string) {
 	return found
 }
 
-// missing lists the counters and leases that are in want but not in got. A higher counter or later expiry in got counts
-// as a match.
+// missing lists the fencing counters and leases from "want" that "got" doesn't contain. A higher counter or a later
+// expiry in "got" counts as a match.
 func missing(want, got content) (found []string) {
 	for project, last := range want.Fences {
 		if got.Fences[project] < last {

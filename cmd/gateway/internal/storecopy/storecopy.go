@@ -98,8 +98,8 @@ func checkClocks(ctx context.Context, from, to Store) error {
 	return nil
 }
 
-// inspector is a store that can report its time without writing. Such a store's Decide method always writes, so it
-// would fail on a standby.
+// inspector is implemented by stores whose Decide method always writes and therefore fails on a read-only standby.
+// Inspect reads the store's time without writing.
 type inspector interface {
 	Inspect(ctx context.Context) (now time.Time, standby bool, err error)
 }

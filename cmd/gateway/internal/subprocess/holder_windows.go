@@ -16,13 +16,14 @@ import (
 // DaemonAdvice tells users how to start a process that may outlive the command.
 const DaemonAdvice = "CREATE_BREAKAWAY_FROM_JOB"
 
-// Holder runs a command in two nested job objects.
+// Holder runs a command in two nested Windows job objects.
 //
-// A daemon has to be able to break away from the job. But Node and Cygwin let ordinary processes break away too, which
-// would then keep working without the lock. So a process can leave only the inner job.
+// A process may break away from the inner job, which is how the command starts a daemon. But Node and Cygwin let
+// ordinary processes break away too, and those must not keep working without the lock. The outer job therefore keeps
+// every process, so that all of them can still be killed.
 type Holder struct {
-	all     object // the command and its descendants; Windows kills them when this process exits
-	awaited object // the processes that haven't broken away
+	all     object // outer job: the command and its descendants; Windows kills them when this process exits
+	awaited object // inner job: the processes that haven't broken away
 
 	running     atomic.Bool // true while the command itself runs
 	killed      atomic.Bool

@@ -8,7 +8,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// Package windows wraps these functions too, but it takes pointers as uintptr values, which become invalid if Go moves the stack.
+// These functions are called directly because the wrappers in x/sys/windows take pointers as uintptr values, which
+// become invalid if Go moves the stack.
 var (
 	kernel32         = windows.NewLazySystemDLL("kernel32.dll")
 	setInformation   = kernel32.NewProc("SetInformationJobObject")
@@ -68,7 +69,8 @@ func resume(pid int) error {
 	}
 	defer windows.CloseHandle(snapshot) //nolint:errcheck // it was only read
 
-	// A virus scanner may have added threads of its own, so one success is enough.
+	// Try to resume every thread of the process. Some may belong to a virus scanner, so ignore failures as long as one
+	// thread resumes.
 	result := errors.New("its thread wasn't found")
 	entry := windows.ThreadEntry32{Size: uint32(unsafe.Sizeof(windows.ThreadEntry32{}))}
 	for err = windows.Thread32First(snapshot, &entry); err == nil; err = windows.Thread32Next(snapshot, &entry) {

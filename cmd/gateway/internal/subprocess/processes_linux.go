@@ -22,8 +22,8 @@ func rename(name string) { _ = os.WriteFile("/proc/self/comm", []byte(name), 0) 
 // killWithThread makes the kernel kill a process when the thread that started it exits.
 func killWithThread(attributes *syscall.SysProcAttr) { attributes.Pdeathsig = syscall.SIGKILL }
 
-// scanProcesses scans every process on the machine and returns a function that looks up the children of this process or
-// any of its descendants.
+// scanProcesses scans every process on the machine. It returns a function that lists a parent's children, where the
+// parent is this process or one of its descendants.
 func scanProcesses() (childrenOf func(parent int) []process) {
 	children := map[int][]process{}
 	var all procfs.Procs
@@ -69,6 +69,6 @@ func readProcess(id int) (p process, parent int, ok bool) {
 	}
 
 	stat, err := entry.Stat()
-	ended := stat.State == "Z" && stat.NumThreads <= 1 // State only describes the first thread, and others may still run
+	ended := stat.State == "Z" && stat.NumThreads <= 1 // State describes only the main thread; others may still be running
 	return process{id: id, group: stat.PGRP, session: stat.Session, name: stat.Comm}, stat.PPID, err == nil && !ended
 }

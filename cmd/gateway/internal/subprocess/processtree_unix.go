@@ -23,15 +23,16 @@ type process struct {
 	name               string
 }
 
-// processTree finds the processes that belong to a command, including those outside its process group. Commands like
+// processTree finds the processes that belong to a command, including those outside its process group. Programs like
 // timeout, su and setsid start such processes.
 //
-// Daemons, meaning orphans in another session, don't belong to the command. However, a child in its own session looks
-// like a daemon as soon as its parent is killed, so the tree remembers the sessions of earlier members.
+// An orphan in another session is treated as a daemon, which doesn't belong to the command. However, an ordinary child
+// with its own session also fits that description once its parent is killed. To tell the two apart, the tree remembers
+// the sessions of its earlier members.
 type processTree struct {
 	mu       sync.Mutex
 	sessions map[int]bool // ids of the sessions whose orphans belong to the command
-	samples  [2][]process // last two member lists, since the newest may have been taken just after a parent was killed
+	samples  [2][]process // last two member lists; the newer one may miss the children of a just-killed parent
 }
 
 func newProcessTree() *processTree {
@@ -42,7 +43,8 @@ func newProcessTree() *processTree {
 // members returns the processes that belong to the command.
 func (t *processTree) members() []process { return t.below(os.Getpid(), scanProcesses()) }
 
-// below returns the members of the tree. It searches below adopter, the process that adopts the command's orphans.
+// below returns the members of the tree by searching the descendants of adopter. The adopter is the process that
+// inherits the command's orphans.
 func (t *processTree) below(adopter int, childrenOf func(parent int) []process) (members []process) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -67,12 +69,13 @@ func (t *processTree) keep(members []process) {
 
 	for _, p := range members {
 		t.sessions[p.session] = true
-		t.sessions[p.id] = true // its session ID if it later calls setsid
+		t.sessions[p.id] = true // if p later calls setsid, its PID becomes its session ID
 	}
 }
 
-// sample periodically records the members until stop is closed, so that they can still be found if another program
-// kills their parent. It doesn't call keep because some of them may be about to become daemons.
+// sample periodically records the tree's members until stop is closed. The samples make it possible to find members
+// whose parent was killed by another program. Sampling doesn't call t.keep, because a member must still be able to
+// leave the tree by becoming a daemon.
 func (t *processTree) sample(adopter int, stop <-chan struct{}) {
 	for pause := firstSamplePause; ; pause = min(2*pause, longestSamplePause) {
 		select {

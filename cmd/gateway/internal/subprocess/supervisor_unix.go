@@ -64,7 +64,7 @@ func Supervise(args []string) (exitCode int, err error) {
 		return 0, errors.New("the process that holds the lock was killed")
 	}
 
-	// If Ctrl-C killed the command, it must also interrupt any script that called gateway run.
+	// If Ctrl-C killed the command, also interrupt any script that called "gateway run".
 	if status.ExitStatus() == Interrupted(syscall.SIGINT).ExitCode() {
 		interrupted := func() bool { return last.Load() == syscall.SIGINT }
 		for start := time.Now(); !interrupted() && time.Since(start) < signalDelay; {
@@ -77,9 +77,10 @@ func Supervise(args []string) (exitCode int, err error) {
 	return status.ExitStatus(), nil
 }
 
-// wait waits for the holder to exit. If the holder is stopped, wait resumes it; otherwise the command would keep
-// running after its lock expired. wait also reaps other children, which this process can inherit when a script execs it
-// or when it runs as PID 1 in a container.
+// wait waits for the holder to exit. If the holder is suspended, wait resumes it. A suspended holder can't renew the
+// lease, so the command would keep running after its lock expired.
+//
+// It also reaps any other children. This process can inherit some when a script execs it or when it runs as PID 1 in a container.
 func wait(holder int) (status syscall.WaitStatus) {
 	for {
 		pid, err := syscall.Wait4(-1, &status, syscall.WUNTRACED, nil)

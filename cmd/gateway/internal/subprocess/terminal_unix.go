@@ -10,9 +10,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminal is the controlling terminal, if any. Only the foreground process group can read from it and receives Ctrl-C
-// and Ctrl-Z. The shell gives the foreground to the supervisor's group, which includes any other commands in the
-// pipeline.
+// terminal is the controlling terminal, if any. Only the foreground process group can read from the terminal, and only
+// that group receives Ctrl-C and Ctrl-Z. The shell puts the supervisor's group in the foreground. That group includes
+// any other commands in the pipeline.
 type terminal struct {
 	file            int  // file descriptor; -1 without a terminal
 	supervisor      int  // process group of the supervisor
@@ -80,7 +80,8 @@ func (t *terminal) handleStop(by syscall.Signal) bool {
 		return true
 	}
 
-	// Stop the supervisor too, so that the shell takes over. Without a shell, Ctrl-Z is ignored.
+	// Suspend the supervisor too, so that the shell regains the terminal. If there is no shell, undo a Ctrl-Z by
+	// resuming the command.
 	return !t.pause() && by == syscall.SIGTSTP
 }
 

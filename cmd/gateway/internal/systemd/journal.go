@@ -38,8 +38,8 @@ func (w prefixWriter) Write(lines []byte) (int, error) {
 	return len(lines), nil
 }
 
-// NewHandler returns a handler that formats records using newHandler and writes each one to the journal with the
-// matching priority.
+// NewHandler returns a handler that writes each record to the journal with the priority that matches its level. The
+// newHandler argument creates the underlying handlers that format the records.
 func NewHandler(journal io.Writer, newHandler func(io.Writer) slog.Handler) slog.Handler {
 	return handler{
 		infos:    newHandler(journal),

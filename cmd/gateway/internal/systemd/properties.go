@@ -24,8 +24,8 @@ func parseProperties(shown string) properties {
 
 func (p properties) value(name string) string { return strings.Join(p[name], " ") }
 
-// paths returns the paths listed in a property. For colon-separated entries, it uses the element at index part, or the
-// last element if the entry is too short.
+// paths returns the paths listed in a property. If an entry has colon-separated elements, like SOURCE:DESTINATION, the
+// "part" argument is the index of the one to use. An index past the end selects the last element.
 func (p properties) paths(name string, part int) (paths []string) {
 	for _, entry := range p[name] {
 		parts := strings.Split(strings.TrimLeft(entry, "-+"), ":") // these prefixes aren't part of the path

@@ -29,7 +29,8 @@ type pathMode struct {
 var (
 	homes = []string{"/home", "/root", "/run/user"}
 
-	// managedDirs maps each directive that gives a unit a writable directory to that directory's parent.
+	// managedDirs lists the directives that give a unit a writable directory. Each maps to the location where systemd
+	// creates that directory.
 	managedDirs = map[string]string{
 		"StateDirectory": "/var/lib", "LogsDirectory": "/var/log", "CacheDirectory": "/var/cache", "RuntimeDirectory": "/run",
 		"ConfigurationDirectory": "/etc",
@@ -108,7 +109,7 @@ func (s *Sandbox) setMode(readOnlyBy string, paths ...string) {
 	}
 }
 
-// Use is a path that the service needs.
+// Use describes how the service uses a path.
 type Use struct {
 	Setting  string
 	Path     string

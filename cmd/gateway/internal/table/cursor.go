@@ -81,7 +81,7 @@ func (c *cursor) endLine() {
 // textWidth returns the number of terminal columns that printable text occupies.
 func textWidth(text string) int {
 	if strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII }) {
-		return runewidth.StringWidth(text) // too slow to call for every cell
+		return runewidth.StringWidth(text) // slow, so used only for non-ASCII text
 	}
 	return len(text)
 }

@@ -38,7 +38,8 @@ func newLayout(columns []Column, rows [][]string, width int) layout {
 		l.priorities = append(l.priorities, priorityFor(column, rows, i))
 	}
 
-	// Don't let one long name crowd out the other columns in every row. It gets its own line unless there is space to spare.
+	// Size the first column without its very long cells, so that one long name doesn't crowd out the other columns in
+	// every row. Then widen it with any space left over. A name that still doesn't fit gets its own line.
 	l.widths[0] = widthUpTo(0, width/2)
 	free := l.placeColumns()
 	l.widths[0] = widthUpTo(0, l.widths[0]+free)

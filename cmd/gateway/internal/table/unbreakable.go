@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// Messages arrive as plain text from many packages and from other gateways, so this file detects commands and paths
-// heuristically. It errs on the side of keeping words together, which at worst breaks a line early.
+// This file detects commands and paths in messages so that they aren't split across lines. It relies on heuristics,
+// because messages arrive as plain text from many packages and from other gateways. When in doubt, it keeps words
+// together, which at worst breaks a line early.
 
 const pathWord = `[^ :;,/\\]*[^ :;,/\\.]`
 
@@ -15,17 +16,18 @@ var (
 	// shellWord matches a shell word, including any quoted spaces.
 	shellWord = regexp.MustCompile(`^(?:\w'\w|\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^ ])*`)
 
-	// spacedPath matches a path with spaces, provided that a separator or an extension follows within three words.
+	// spacedPath matches a path that contains spaces. A space counts as part of the path if a path separator or a file
+	// extension follows within three words.
 	spacedPath = regexp.MustCompile(`^[^ ]*[/\\]` + pathWord + `(?:(?: ` + pathWord + `){1,3}(?:[/\\.]` + pathWord + `)+)+[^ ]*`)
 
-	// quotedValue matches a quoted path or a short quoted name. A quoted sentence may be wrapped.
+	// quotedValue matches a quoted path or a short quoted name. It doesn't match long quoted sentences, which are safe to wrap.
 	quotedValue = regexp.MustCompile(`^\(?(?:"[^"]{0,40}"|'[^']{0,40}'|"[^" ]*[/\\][^"]*"|'[^' ]*[/\\][^']*')[^ ]*`)
 
 	// assignment matches an environment variable assignment before a command.
 	assignment = regexp.MustCompile(`^[A-Z_]+=[^ ]*[^ ,;.] `)
 )
 
-// proseWords are words that indicate that a command has ended and the surrounding sentence has resumed.
+// proseWords lists English words that mark the end of a command embedded in a sentence.
 var proseWords = strings.Fields("again against and because but can't doesn't for gets has if in instead is lists needs on or shows the to with")
 
 // splitUnbreakable splits text at the spaces where a line break is allowed.
