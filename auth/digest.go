@@ -11,8 +11,9 @@ import (
 )
 
 // KeysDigest returns a short hash of the secrets, the configured key set and the issuers' key files. Key order and
-// formatting don't affect it. Key sets from URLs are excluded because each Verifier fetches them on its own schedule.
-// It reveals no more about a secret than [Verifier.SecretFingerprints].
+// formatting don't affect it. Key sets from URLs are excluded: each Verifier fetches them on its own schedule, so they
+// can differ even when the configuration is the same. The digest reveals no more about a secret than
+// [Verifier.SecretFingerprints] does.
 func (v *Verifier) KeysDigest() string {
 	lines := v.configured.Load().describe("")
 	for name, issuer := range v.issuers.current().byName {

@@ -35,8 +35,9 @@ type listedIssuer struct {
 type issuerKeys interface {
 	// current returns the last good set, or nil. Each new set has a new pointer.
 	current() *keyring
-	// lookUp returns a set that either contains the key or is recent enough to prove that the key doesn't exist. If
-	// there is no such set yet, it returns a Refusal with Unavailable set.
+	// lookUp returns the key set to verify a token with. The set either contains the named key or is recent enough to
+	// prove that the key doesn't exist. If neither is true yet, lookUp returns a Refusal whose Unavailable field is
+	// true.
 	lookUp(name keyName) (*keyring, error)
 	// suspect is called after a bad signature, which may mean that the issuer has reused a key id for a new key. It
 	// may load a new set.
@@ -60,8 +61,10 @@ func (s *Issuers) current() *issuerTable {
 }
 
 // Set replaces all issuers, or keeps the old ones on error. The caller must not modify list afterwards. An issuer keeps
-// its keys unless its key URL or file name changed. Set reads key files but doesn't wait for fetches; verifying a token
-// that needs a pending fetch blocks for up to a second.
+// its keys unless its key URL or file name changed.
+//
+// Set reads key files immediately but fetches key URLs in the background. Until a fetch finishes, verifying one of that
+// issuer's tokens may block for up to a second.
 func (s *Issuers) Set(list []Issuer) error {
 	table := &issuerTable{list: list, byName: make(map[string]*listedIssuer, len(list))}
 	for _, issuer := range list {
@@ -101,7 +104,8 @@ func (s *Issuers) replace(table *issuerTable) error {
 	return nil
 }
 
-// openKeys opens an issuer's key set, or reuses old's if the URL and file name are unchanged. old may be nil.
+// openKeys opens an issuer's key set. If the URL and file name are unchanged, it reuses the key set of the issuer's old
+// entry, which may be nil.
 func (s *Issuers) openKeys(issuer Issuer, old *listedIssuer) (issuerKeys, error) {
 	switch {
 	case old != nil && old.JWKSURL == issuer.JWKSURL && old.JWKSFile == issuer.JWKSFile:

@@ -107,8 +107,9 @@ func fetchJSON(ctx context.Context, client *http.Client, from *url.URL) ([]byte,
 	return input.Text(body), nil
 }
 
-// redact makes an error safe to log. All timeouts get the same message so that KeyURL can detect repeats. Other errors
-// are truncated to 200 characters, because a certificate error lists every one of the server's names.
+// redact makes an error safe to log. All timeouts get the same message, because KeyURL compares messages to detect a
+// repeated error. Other errors are truncated to 200 characters, because a certificate error lists every host name in
+// the certificate.
 func redact(err error) error {
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
 		return errors.New("timed out")

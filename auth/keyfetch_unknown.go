@@ -30,8 +30,9 @@ func newUnknownKeys() unknownKeys {
 	return unknownKeys{firstSeen, withdrawn}
 }
 
-// record tracks an unknown key and returns the fetch count at the time the key was first seen. started is the current
-// fetch count. For a withdrawn key it returns 0, because an earlier fetch already showed that the key is gone.
+// record notes that a token referred to an unknown key. It takes the number of fetches started so far, and returns what
+// that number was when the key was first seen. Only a later fetch can prove that the key doesn't exist. A withdrawn key
+// needs no further proof, so record returns 0 for it.
 func (u unknownKeys) record(name keyName, started int) int {
 	if u.withdrawn.Contains(name) {
 		return 0
@@ -45,7 +46,7 @@ func (u unknownKeys) record(name keyName, started int) int {
 	return started
 }
 
-// replace marks keys that are in old but not in next as withdrawn.
+// replace marks a key as withdrawn if it's in the old keyring but not in the next one.
 func (u unknownKeys) replace(old *keyring, next keyring) {
 	if old == nil {
 		return
@@ -70,14 +71,15 @@ func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 	}
 
 	firstSeen := k.unknown.record(name, k.fetchesStarted)
-	// Request a fetch, unless the one in flight started after the key was first seen and so will show whether the key exists.
+	// Only a fetch that started after the key was first seen can prove that the key doesn't exist. Request one, unless
+	// such a fetch is already in flight.
 	if k.inFlight == nil || k.fetchesStarted == firstSeen {
 		k.requestFetch()
 	}
 	k.awaitFetch()
 
-	// The set is conclusive if it has the key, or if its fetch started after the key was first seen. Otherwise the
-	// client has to try again later.
+	// Return the set if it has the key. Also return it if its fetch started after the key was first seen, since the key
+	// then really doesn't exist. Otherwise the client has to try again later.
 	switch keys := k.current(); {
 	case keys == nil:
 		return nil, &Refusal{Reason: noKeysYet, Unavailable: true, RetryAfter: k.retryAfter()}
@@ -101,14 +103,14 @@ func (k *KeyURL) requestFetch() {
 		k.beginOnDemand()
 	}
 
-	// Wake KeyURL.run, which sends the request when the fetch is due.
+	// Wake KeyURL.run, which performs the fetch when it's due.
 	select {
 	case k.demand <- struct{}{}:
-	default: // a request is already pending
+	default: // a wake-up is already pending
 	}
 }
 
-// beginOnDemand is like begin but also holds off the next on-demand fetch for demandInterval. The caller holds mu.
+// beginOnDemand is like [KeyURL.begin] but also blocks further on-demand fetches for demandInterval. The caller holds mu.
 func (k *KeyURL) beginOnDemand() {
 	if k.inFlight == nil {
 		k.nextDemand = time.Now().Add(demandInterval)

@@ -64,7 +64,7 @@ func (s keySource) fetch(ctx context.Context, client *http.Client) (publishedSet
 	if err != nil {
 		return publishedSet{}, err
 	}
-	// A source without an issuer is the gateway's own key set, which allows fewer algorithms.
+	// An empty issuer means that this is the gateway's own key set. It allows fewer algorithms than an issuer's set does.
 	if s.issuer == "" {
 		return parsePublished(data, algorithms)
 	}

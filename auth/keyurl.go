@@ -21,12 +21,15 @@ const (
 // All methods are safe for concurrent use.
 //
 // The set is fetched every 15 minutes. Failed fetches are retried with a delay that doubles from one second up to a
-// minute. A credential with an unknown key ID or a bad signature also triggers a fetch, which is delayed if necessary
-// to keep such fetches at least ten seconds apart. At most one fetch is in flight. Such credentials share the in-flight
-// fetch, if any, and wait until it finishes or has run for a second. Other credentials never wait.
+// minute. At most one fetch is in flight.
 //
-// An unknown key ID gets a [Refusal] with Unavailable set until a fetch confirms that the key doesn't exist. That fetch
-// must have started after the ID was first seen.
+// A credential with an unknown key ID or a bad signature triggers an extra fetch. Extra fetches are spaced at least ten
+// seconds apart. If a fetch is in flight, verification of such a credential waits until the fetch finishes or has run
+// for a second. Other credentials never wait.
+//
+// An unknown key ID may belong to a new key, so at first it gets a [Refusal] whose Unavailable field is true. The
+// refusal becomes final once a fetch confirms that the key doesn't exist. That fetch must have started after the ID was
+// first seen.
 //
 // A new set completely replaces the old one; unusable entries are skipped. If a fetch fails or doesn't return a key
 // set, the previous set is kept.
@@ -144,8 +147,8 @@ func (k *KeyURL) current() *keyring {
 	return k.keys.Load()
 }
 
-// begin marks a fetch as in flight, unless one already is, and returns its context. The request itself is sent by run.
-// The caller holds mu.
+// begin marks a fetch as in flight, unless one already is, and returns its context. It doesn't send the HTTP request;
+// [KeyURL.run] does that. The caller holds mu.
 func (k *KeyURL) begin() context.Context {
 	if k.inFlight == nil {
 		k.inFlight, k.cancelInFlight = context.WithTimeout(k.ctx, maxWait)
@@ -200,7 +203,8 @@ func (k *KeyURL) sleep(wait time.Duration) (onDemand bool) {
 	}
 }
 
-// start records that run is about to fetch. It clears any pending on-demand request, since this fetch satisfies it.
+// start records that [KeyURL.run] is about to fetch. It clears any pending request for an on-demand fetch, since this
+// fetch serves the same purpose.
 func (k *KeyURL) start(onDemand bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -217,7 +221,8 @@ func (k *KeyURL) start(onDemand bool) {
 	}
 }
 
-// finish records the result of the in-flight fetch and wakes its waiters. It logs new errors at ERROR level and repeats at DEBUG.
+// finish records the result of the in-flight fetch and wakes its waiters. A new error is logged at ERROR level, and a
+// repeated one at DEBUG level.
 func (k *KeyURL) finish(set publishedSet, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -31,7 +31,7 @@ func Mint(secret []byte, g Grant) (string, error) {
 		return "", errors.New("key id, user id and permissions must be valid UTF-8")
 	}
 
-	// This verifier checks the secret now, and the finished credential below.
+	// Creating the verifier validates the secret. The verifier is then used below to check the signed credential.
 	v, err := NewVerifier(Config{
 		Secrets:  [][]byte{secret},
 		Issuer:   g.Issuer,

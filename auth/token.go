@@ -29,7 +29,7 @@ func (v *Verifier) readToken(credential string) (t token, err error) {
 		return t, err
 	}
 
-	// An empty id is reserved for tokens with no kid at all, so map an explicitly empty kid to anyID.
+	// An empty t.key.id means that the header has no kid. To keep "kid": "" distinct from that, represent it as anyID.
 	t.key.algorithm = canonicalAlgorithm(h.Algorithm)
 	if h.KeyID != nil {
 		t.key.id = cmp.Or(*h.KeyID, anyID)
@@ -55,8 +55,8 @@ func (v *Verifier) issuerOf(t token, issuers *issuerTable) *listedIssuer {
 	return issuers.byName[named.Issuer]
 }
 
-// withClaimedProject adds the token's unverified project to the refusal from a failed key lookup, unless a later fetch
-// may still find the key.
+// withClaimedProject takes the refusal from a failed key lookup and adds the token's unverified project ID to it. If a
+// later fetch may still find the key, it returns the refusal unchanged.
 func (v *Verifier) withClaimedProject(t token, err error) error {
 	var c struct {
 		Project projectID `json:"project_id"`
@@ -96,7 +96,8 @@ type header struct {
 
 var headerMembers = membersOf[header]()
 
-// readHeader parses the header strictly. The JWT library parses it again, but these checks ensure that both parsers agree.
+// readHeader parses the header strictly. The JWT library parses the header again later. Refusing ambiguous JSON here
+// ensures that the library sees the same values.
 func (v *Verifier) readHeader(token string) (header, error) {
 	segment, _, _ := strings.Cut(token, ".")
 	data, err := v.parser.DecodeSegment(segment)

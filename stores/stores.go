@@ -60,7 +60,8 @@ func RateLimits(settings configs.Settings) store.Opener {
 	}
 }
 
-// Registry opens the registry in GATEWAY_REGISTRY, for gateway.Config.Registry. An unavailable server isn't an error.
+// Registry opens the registry specified by GATEWAY_REGISTRY. Assign it to gateway.Config.Registry. It succeeds even if
+// the database server is unavailable.
 func Registry(settings configs.Settings) (io.Closer, error) {
 	registry, err := openRegistry(settings, false)
 	if err != nil {
