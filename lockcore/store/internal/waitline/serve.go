@@ -157,7 +157,7 @@ type visit struct {
 	report  lockcore.Turn // returned as Decision.Turn
 }
 
-// The polls method reports whether the command is an acquire that waits in the queue. The leaves method reports whether
+// polls reports whether the command is an acquire that waits in the queue. The leaves method reports whether
 // it's a release that takes a waiter out of the queue early.
 func (v *visit) polls() bool  { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Acquire }
 func (v *visit) leaves() bool { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Release }
