@@ -18,9 +18,9 @@ const maxAuditedReason = 256
 
 var errForeignCookies = Unauthorized("A credential is missing." + hooks.CookiesIgnored)
 
-// ignoreBadHookCredential discards the credential found by FindCredential if it would cause a 401. Browsers keep
-// sending stale cookies, which would otherwise lock users out of the login page. Unlike verify, it doesn't modify the
-// request's Record.
+// ignoreBadHookCredential discards the credential found by the FindCredential hook if it would cause a 401. The request
+// then continues without it. Browsers keep sending stale cookies, and refusing those would lock users out of the login
+// page. Unlike the verify method, this check doesn't modify the request's Record.
 func (a *Admission) ignoreBadHookCredential(c *fasthttp.RequestCtx) {
 	hooked := hooks.Of(c)
 	credential := hooked.Search().Credential

@@ -39,9 +39,9 @@ func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 	c.Request.Header.Set(fiber.HeaderIfMatch, `"`+strconv.FormatInt(f.FencingToken, 10)+`"`)
 	c.SetUserValue(operatorKey{}, f.Project)
 
-	app.Handler() // builds the routing tree, because an embedded gateway's app never listens
+	app.Handler() // builds the routing tree; an embedded gateway never calls Listen, which normally does that
 	app.Server().Handler(&c)
-	defer c.ResetUserValues() // calls Record.Close, as the server would
+	defer c.ResetUserValues() // calls Record.Close, as fasthttp does after a real request
 
 	requestID = string(c.Response.Header.Peek(HeaderRequestID))
 	if c.Response.StatusCode() == fiber.StatusNoContent {
@@ -61,8 +61,8 @@ type operatorConn struct {
 
 func (c operatorConn) RemoteAddr() net.Addr { return c.client }
 
-// checkOperator reports whether an operator sent the request. It returns an error if their key belongs
-// to another project, where a lock may have the same name.
+// checkOperator reports whether an operator sent the request. It returns an error if the operator's API key belongs to
+// a different project than the lock. The request could otherwise free that other project's lock of the same name.
 func checkOperator(c *fiber.Ctx, caller Caller) (bool, error) {
 	project, ok := c.Context().UserValue(operatorKey{}).(uuid.UUID)
 	if ok && project != caller.Project {

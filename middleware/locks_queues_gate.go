@@ -16,12 +16,13 @@ const (
 	pollKinds
 )
 
-// pollGate limits this gateway's in-flight polls for one shared queue. Each poll rewrites the whole queue in the store,
-// so without a limit, the waiters for a single lock could cause store timeouts for every project.
+// pollGate limits this gateway's in-flight polls for one shared queue. Polls are expensive, because each one rewrites
+// the whole queue in the store. Without a limit, the waiters for a single lock could cause store timeouts for every
+// project.
 //
-// Delayed polls are served round-robin across kinds and FIFO within each kind. This lets a waiter that is already
-// queued overtake a burst of new arrivals. Strict priority would starve new arrivals, which include waiters moving over
-// from another gateway.
+// Delayed polls are grouped by pollKind. The groups take turns, and each is served in FIFO order. This lets a waiter
+// that is already queued overtake a burst of new arrivals. Always serving queued waiters first would starve the new
+// arrivals, some of which have already been waiting at another gateway.
 type pollGate struct {
 	mu       sync.Mutex
 	limit    int
@@ -37,8 +38,8 @@ type pollPermit struct {
 	granted chan struct{} // closed when the poll may start
 }
 
-// request updates the limit and requests a permit without blocking. The caller must release the permit even if it's
-// never granted.
+// request asks for a permit without blocking. It also sets the gate's limit to the given value. The caller must release
+// the permit even if it's never granted.
 func (g *pollGate) request(kind pollKind, limit int) *pollPermit {
 	p := &pollPermit{gate: g, kind: kind, granted: make(chan struct{})}
 

@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
-// SetTimes records where a forwarded request spent its time. queue is the time spent waiting for an upstream slot, and
-// upstream is the time from then until the response headers arrived. Each is 0 if that step didn't happen.
+// SetTimes records where a forwarded request spent its time. The first duration is the wait for an upstream slot. The
+// second runs from then until the response headers arrived. Each is 0 if that step didn't happen.
 func (r *Record) SetTimes(queue, upstream time.Duration) {
 	r.queueTime = queue
 	r.upstreamTime = upstream
