@@ -18,8 +18,8 @@ var ErrLost = errors.New("lock lost")
 // the error matches [ErrLost] too.
 var ErrWorkTimeout = errors.New("the work timed out")
 
-// ErrNested means that the caller requested a lock that it already holds, either through the lease in its context or
-// because it was started by "gateway run".
+// ErrNested means that the caller requested a lock that it already holds. Either its context carries a lease on that
+// lock, or it's running under a "gateway run" command that holds the lock.
 var ErrNested = errors.New("the caller already runs under this lock, so it would wait for itself")
 
 // ErrNotRecorded means that the work passed to [Client.Once] or [Client.Every] succeeded, but the success couldn't be recorded.
@@ -34,7 +34,7 @@ type HeldError struct {
 
 	response *Error
 	waited   bool      // true if the gateway confirmed that it honored the wait preference
-	at       time.Time // time of the response, up to a second early; zero if unknown
+	at       time.Time // estimated time of the response (may be up to a second too early); zero if unknown
 }
 
 // Error implements error.
@@ -82,7 +82,7 @@ type Error struct {
 
 	retryAfter time.Duration // the Retry-After header, capped at a minute; 0 if there is none
 	notApplied bool          // true if the gateway reported that the request had no effect
-	oldKey     bool          // true if the refused key has since been replaced in the key file
+	oldKey     bool          // true if the refused API key has since been replaced in the key file
 	job        *jobState     // job state returned with lease_limit_reached, if the acquire requested it
 	noTunnel   bool          // true if a proxy refused to connect, so the request wasn't sent
 	viaProxy   string        // phrase naming the proxy, if the response may have come from one

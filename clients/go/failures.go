@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// setupError indicates a misconfigured URL, key or TLS setting. The request didn't reach a gateway, and retrying won't help.
+// setupError indicates a misconfigured URL, API key or TLS setting. The request didn't reach a gateway, and retrying won't help.
 type setupError struct{ error }
 
 func (e setupError) Unwrap() error { return e.error }
@@ -19,7 +19,7 @@ type noResponseError struct{ error }
 
 func (e noResponseError) Unwrap() error { return e.error }
 
-// noGateway returns the error for a successful response that a gateway wouldn't send.
+// noGateway returns the error for a 2xx response that evidently came from some server other than a gateway.
 func (c *Client) noGateway() error {
 	return setupError{fmt.Errorf("invalid response%s: it doesn't come from a gateway, so check the URL", c.viaProxy())}
 }
@@ -69,7 +69,7 @@ func isPermanent(err error) bool {
 	return e.Status < 500
 }
 
-// isKeyRefused reports whether err means that the key is invalid or lacks a permission.
+// isKeyRefused reports whether err means that the API key is invalid or lacks a permission.
 func isKeyRefused(err error) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && (e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden)

@@ -15,14 +15,15 @@ const (
 	headerRecorded = "X-Volcano-Job-Recorded"
 	headerReason   = "X-Volcano-Job-Reason"
 
-	// headerJobToken replaces headerToken in a release that reports a successful run. This makes an older gateway
-	// refuse the release during an upgrade, rather than free the lock without writing the mark.
+	// headerJobToken replaces headerToken in a release that reports a successful run. An older gateway doesn't
+	// recognize this header, so it refuses the release. This matters during an upgrade, when such a gateway would
+	// otherwise free the lock without recording the success.
 	headerJobToken = "X-Volcano-Job-Token" //nolint:gosec // the name of a header
 )
 
 var errLeaseEnded = errors.New("the lease had ended")
 
-// jobState is the job information in an acquire response. Only gateways that manage marks send it.
+// jobState is the job information in an acquire response. Only gateways that record job runs themselves send it.
 type jobState struct {
 	Now       time.Time `json:"now"` // time of the response, on the gateway's clock
 	Mark      Lock      `json:"mark"`
@@ -34,7 +35,7 @@ type finishedRun struct {
 	Run
 	ended       instant
 	reason      string // why the run failed; may be empty
-	needsReport bool   // true if the gateway manages marks and so expects the run to be reported
+	needsReport bool   // true if the gateway records job runs and so expects a report of this one
 }
 
 // failureReason describes why the work failed, based on its context and error. It never returns the error text, which
@@ -81,14 +82,14 @@ func (l *Lease) addReport(r request, result string) {
 	}
 }
 
-// recordSuccess replaces the last mark and returns the run's end time on the gateway's clock. If the gateway manages
-// marks, this also releases the lock.
+// recordSuccess records the successful run in the job's mark and returns the run's end time on the gateway's clock. If
+// the gateway writes the mark, the same request also releases the lock.
 func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, error) {
 	if a.job == nil {
 		return a.writeMark(ctx, last)
 	}
 
-	lingering, cancel := linger(ctx, releaseLinger) // without the mark, another worker would repeat the job
+	lingering, cancel := linger(ctx, releaseLinger) // outlast a cancellation, or another worker would repeat the job
 	defer cancel()
 
 	until := time.Now().Add(maxOutage)
@@ -129,7 +130,7 @@ func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (ended
 	})
 
 	switch {
-	case !endedAt.IsZero(): // the gateway confirms a retried report even if the lock already has a new holder
+	case !endedAt.IsZero(): // recorded; ignore err, since a retried report may find the lock with a new holder
 		return endedAt, nil
 	case err == nil:
 		return endedAt, errLeaseEnded

@@ -14,7 +14,7 @@ import (
 const (
 	maxSlots = 100
 
-	// findSlotTimeout limits each of the requests that find and release a slot after an acquire got no response.
+	// findSlotTimeout is the timeout for each cleanup request that finds or releases a slot after an unanswered acquire.
 	findSlotTimeout = 450 * time.Millisecond
 )
 
@@ -74,7 +74,8 @@ func (l *Lease) endWaitForSlots(ctx context.Context) {
 }
 
 // abandonSlot releases any slot taken by a request whose response was lost. The only way to identify the slot is to
-// acquire again with the same token. That request uses the minimum TTL in case its response is lost too.
+// acquire again with the same token. That request uses the minimum TTL, so the slot expires quickly if this response is
+// lost too.
 func (l *Lease) abandonSlot(ctx context.Context) {
 	find := l.request(http.MethodPost, newUUID())
 	find.body = fmt.Appendf(nil, `{"ttl_seconds":5,"slots":%d}`, l.slots)

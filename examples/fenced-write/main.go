@@ -14,7 +14,7 @@ import (
 	locks "github.com/project-locks/gateway/clients/go"
 )
 
-// read also stores the token, so that an earlier holder can't write between this read and the write.
+// The read query also stores the fencing token, so that an earlier holder can't write between our read and our write.
 const read = `
 	INSERT INTO reports VALUES ('sales', '', $1)
 	ON CONFLICT (name) DO UPDATE SET fencing_token = excluded.fencing_token RETURNING body`

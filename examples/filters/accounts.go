@@ -87,8 +87,8 @@ func (a *accounts) find(c *fiber.Ctx) (string, error) {
 		c.Locals(loginTime{}, time.Unix(since, 0))
 	}
 
-	// The token stays the same for a minute, so the gateway verifies it only once. WebSockets are closed when their
-	// token expires.
+	// Truncating the time yields the same token for a whole minute, so the gateway can reuse its cached verification.
+	// When choosing the lifetime, note that WebSockets are closed when their token expires.
 	issued := time.Now().Truncate(time.Minute)
 	return auth.Mint(*a.secret.Load(), auth.Grant{
 		Kind: auth.AuthUser, Project: uuid.MustParse(project), UserID: user, IssuedAt: issued, ExpiresAt: issued.Add(15 * time.Minute),
@@ -97,7 +97,8 @@ func (a *accounts) find(c *fiber.Ctx) (string, error) {
 	})
 }
 
-// app returns the routes that read or write a body, which filters can't do. The gateway treats the app like any other upstream.
+// app returns a Fiber app that serves the account routes. They can't be filters, because filters can't read or write
+// bodies. The gateway treats the app like any other upstream.
 func (a *accounts) app() *fiber.App {
 	app := fiber.New(fiber.Config{DisableStartupMessage: true})
 	app.Post("/account/login", a.logIn)

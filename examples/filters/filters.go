@@ -18,7 +18,8 @@ func newHelmet() fiber.Handler {
 	})
 }
 
-// addTeam passes the user's team to the API in X-Team. Clients can't forge the header, because it's in FilterHeaders.
+// addTeam passes the user's team to the API in the X-Team header. Clients can't forge it, because the gateway strips
+// the headers listed in FilterHeaders from incoming requests.
 func addTeam(c *fiber.Ctx) error {
 	teams := map[string]string{"ada": "engines"} // stand-in for your database
 	if caller, ok := gateway.CallerOf(c); ok && caller.Project.String() == project && teams[caller.UserID] != "" {

@@ -1,5 +1,5 @@
-// Command filters is the gateway extended with custom code. It authenticates users by session cookie, requires a recent
-// login for /admin, and serves its own login and logout routes. It supports all of the gateway's subcommands.
+// The filters command is the gateway extended with custom code. It authenticates users by session cookie, requires a
+// recent login for /admin, and serves its own login and logout routes. It supports all of the gateway's subcommands.
 package main
 
 import (
@@ -16,7 +16,7 @@ func main() {
 	command.Main(program(users))
 }
 
-// program is called for every subcommand, so it leaves opening resources to Start.
+// program describes the custom gateway. It runs for every subcommand, so it must not open resources; the Start hook does that.
 func program(users *accounts) command.Program {
 	return command.Program{
 		FindCredential: users.find,

@@ -17,8 +17,8 @@ import (
 	"github.com/project-locks/gateway/clients/go/dialer"
 )
 
-// client uses dialer.Proxy because Go's default client would send the key to HTTP_PROXY if LOCKS_URL were a wildcard
-// address such as http://0.0.0.0:8080.
+// client uses dialer.Proxy to bypass HTTP_PROXY when LOCKS_URL is a wildcard address such as http://0.0.0.0:8080. Go's
+// default client would send those requests, and the manager's key, to the proxy.
 var client = &http.Client{Transport: &http.Transport{Proxy: dialer.Proxy, IdleConnTimeout: 90 * time.Second}}
 
 // registry is a client for the API described in docs/reference/registry-api.md.

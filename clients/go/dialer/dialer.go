@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// attemptDelay is how long to wait before starting the next attempt. It allows six attempts within the renewal timeout
-// of the shortest lease.
+// attemptDelay is how long to wait before trying the next IP address. It allows six attempts before a renewal times
+// out, even with the shortest TTL.
 const attemptDelay = 250 * time.Millisecond
 
 // DialContext is like [net.Dialer.DialContext]. For the "tcp" network, it tries another IP address every 250 ms without
