@@ -7,10 +7,11 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// IsForeign reports whether a request to host was initiated by a page on another origin.
+// IsForeign reports whether a request to the given host was initiated by a page on another origin.
 //
-// It follows http.CrossOriginProtection, but exempts only navigations (so that links work) rather than every GET.
-// Otherwise a page could open a WebSocket as its visitor or use up their credits.
+// The check is modeled on http.CrossOriginProtection, which exempts every GET. IsForeign exempts only navigations, so
+// that links still work. Exempting other GETs would let a page open a WebSocket as its visitor or use up the visitor's
+// credits.
 func IsForeign(h *fasthttp.RequestHeader, host string) bool {
 	switch string(h.Peek("Sec-Fetch-Site")) {
 	case "same-origin", "none":

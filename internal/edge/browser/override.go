@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// OverridesMethod reports whether the request carries a method override that a framework might honor. It reads the raw
-// headers, so it's safe to call while an upload is adding trailers to the parsed ones.
+// OverridesMethod reports whether the request carries a method override that a framework might honor. It's safe to call
+// during an upload. An upload may add trailers to the parsed headers, but this function reads the raw ones.
 func OverridesMethod(h *fasthttp.RequestHeader) bool {
 	var buffer [64]byte
 	for line := range bytes.Lines(h.RawHeaders()) {

@@ -9,8 +9,9 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// Headers set by the gateway or a hook take precedence over fixed headers, which take precedence over the API's. The
-// proxy therefore drops any API header for which IsFixed is true, and AddFixed fills in those that are still missing.
+// If several sources set the same response header, the gateway and its hooks win, then the policy's fixed headers, then
+// the API. To achieve this, the proxy drops any API header for which IsFixed is true. AddFixed then adds each fixed
+// header that the gateway or a hook hasn't set.
 
 // AddFixed adds each fixed header that the response doesn't have yet.
 func AddFixed(to *fasthttp.ResponseHeader, p *policy.Policy) {

@@ -11,8 +11,9 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// fasthttp stores request cookies only in parsed form. Parsing strips the quotes around a value and drops cookies that
-// contain other quotes or backslashes, such as JSON values. This file keeps those changes from reaching the API.
+// fasthttp stores request cookies only in parsed form, and its parser is lossy. It strips the quotes around a value,
+// and it drops cookies that contain other quotes or backslashes, such as JSON values. This file ensures that the API
+// still receives the original form of any cookie that the hooks didn't change.
 
 const unparsable = `"\`
 
@@ -39,8 +40,9 @@ func parsableCookies(header []byte) []byte {
 	return []byte(strings.Join(cookies, ";"))
 }
 
-// mergeCookies returns the Cookie header to send to the API. sent holds the original header lines; before and after
-// hold the copy's lines before and after the hooks ran. Cookies that no hook touched come first, exactly as sent.
+// mergeCookies returns the Cookie header to send to the API. Cookies that no hook touched come first, exactly as the
+// client sent them. The arguments are three versions of the header lines: as the client sent them, as the hooks
+// received them, and as the hooks left them.
 func mergeCookies(sent, before, after []byte) []byte {
 	original, updated := cookiesByName(before), cookiesByName(after)
 	changed := map[string]bool{}
@@ -97,8 +99,8 @@ func cookiesIn(lines []byte) iter.Seq2[[]byte, []byte] {
 	}
 }
 
-// restoreCookies restores untouched cookies to their original form if the hooks changed the Cookie header. sent holds
-// the original header lines.
+// restoreCookies takes the header lines that the client sent. If the hooks changed the Cookie header, it restores each
+// cookie they didn't touch to its original form.
 func (r *result) restoreCookies(sent []byte) {
 	for i, h := range r.added {
 		if isNamed(h.Name, fasthttp.HeaderCookie) {
@@ -109,8 +111,9 @@ func (r *result) restoreCookies(sent []byte) {
 
 func setsCookie(h Header) bool { return isNamed(h.Name, fasthttp.HeaderSetCookie) }
 
-// isSessionLocal reports whether a c.Locals key belongs to Fiber's session store. The store saves a new session's ID
-// under that key and prefers it to the cookie. The key's type is unexported, hence the reflection.
+// isSessionLocal reports whether a c.Locals key belongs to Fiber's session middleware. The middleware saves a new
+// session's ID under that key, and from then on uses that ID instead of the one in the cookie. The key's type is
+// unexported, so it has to be identified by reflection.
 func isSessionLocal(key any) bool {
 	return key != nil && reflect.TypeOf(key).PkgPath() == "github.com/gofiber/fiber/v2/middleware/session"
 }

@@ -55,7 +55,7 @@ func (r *Request) newCall(head *Head) *call {
 
 	if r.credentialCtx != nil {
 		r.credentialCtx.VisitUserValuesAll(func(key, value any) {
-			if !r.search.HidCookies || !isSessionLocal(key) { // a filter would overwrite the real session with the new one
+			if !r.search.HidCookies || !isSessionLocal(key) { // don't pass on a session created without cookies: it would replace the real one
 				k.copy.SetUserValue(key, value)
 			}
 		})
@@ -83,12 +83,14 @@ func copyTarget(to *fasthttp.Request, head *Head) {
 	}
 }
 
-// copyHeaders copies header lines into to, ensuring that no client-supplied value can survive a hook's Set or Del.
+// copyHeaders copies the client's header lines to the request that hooks see. It arranges them so that when a hook sets
+// or deletes a header, none of the client's values for that header remain.
 func (s *Set) copyHeaders(to *fasthttp.RequestHeader, lines []byte) {
 	var buffer [64]byte
 	var misspelled [][]byte
 	for name, value := range headersIn(lines) {
-		// Set replaces only the first occurrence of a header, so merge repeats into one line. fasthttp merges cookies itself.
+		// A hook's call to Set would replace only the first occurrence of a repeated header, so merge the occurrences
+		// into one line. fasthttp already does this for cookies.
 		normalized := clientconn.NormalizeHeader(buffer[:0], name)
 		_, isSettable := s.headers[string(normalized)]
 		if string(normalized) == "cookie" {
@@ -104,9 +106,9 @@ func (s *Set) copyHeaders(to *fasthttp.RequestHeader, lines []byte) {
 		}
 	}
 
-	// Many servers treat X_Debug as X-Debug, so deleting X-Debug must remove both. A Del is detectable only if the
-	// header exists, so add X-Debug as a placeholder. Leave it empty so that a hook can't mistake the client's value
-	// for a trusted proxy's.
+	// Many servers treat X_Debug as X-Debug, so a hook that deletes X-Debug must remove both. But if the client sent
+	// only X_Debug, deleting X-Debug would change nothing and go undetected. Add an X-Debug placeholder for the hook to
+	// delete. Leave it empty, or a hook might mistake the client's value for one set by a trusted proxy.
 	for _, name := range misspelled {
 		if usual := string(bytes.Map(dashForPunctuation, name)); len(to.PeekAll(usual)) == 0 {
 			to.Add(usual, "")

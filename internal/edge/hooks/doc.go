@@ -1,21 +1,21 @@
-// Package hooks runs the embedding program's code on forwarded requests: FindCredential before admission and filters
-// after it. See docs/hooks.md for the user-facing rules.
+// Package hooks runs the embedding program's code on forwarded requests. FindCredential runs before admission, and
+// filters run after it. See docs/hooks.md for the user-facing rules.
 //
 // Hooks never see the real request. They run in a dedicated Fiber app, on a copy of the request head with a dummy
 // connection. When they return, the copy is compared with its initial state. Only three things take effect: a refusal,
-// request header changes and response headers. Any other change fails the request, so unsupported middleware can't
-// appear to work.
+// request header changes and response headers. Any other change fails the request, so that unsupported middleware
+// causes an error instead of silently doing nothing.
 //
-// Each request's hooks run on a separate goroutine. If the request ends first, the gateway responds without waiting and
-// the hooks keep using the copy, which is why copies are never pooled. A stuck hook doesn't hold a connection, but it
-// counts against the limit on running hooks until it returns.
+// Each request's hooks run on a separate goroutine. If the request times out or is canceled, the gateway responds
+// without waiting for them. The hooks may then still be using their copy, so copies are never pooled. A stuck hook
+// doesn't hold a connection, but it counts against the limit on running hooks until it returns.
 //
-// Two more general designs didn't work. Forwarding from a handler in the program's app loses streamed uploads, draining
-// and connection limits. Letting middleware wrap the upstream response allowed a cache to serve one project's data to
-// another.
+// Two more flexible designs were rejected. Forwarding from a handler in the program's own app would give up streamed
+// uploads, draining and connection limits. Letting middleware wrap the upstream response would allow a cache to serve
+// one project's data to another.
 //
-// Per-request state lives in a [Request], which the proxy and admission code retrieve with [Of]. That way, neither of
-// those public packages has to export anything for hooks.
+// Per-request state lives in a [Request], which the proxy and admission code retrieve with [Of]. That code is in public
+// packages, which would otherwise have to export an API just for hooks.
 //
 // # Edge cases
 //

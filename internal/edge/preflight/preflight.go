@@ -18,9 +18,9 @@ const (
 	// None is an ordinary request.
 	None Kind = iota
 
-	// Lookalike resembles a preflight but can't be from a browser, because it has a fence, a body or no Origin. It's
-	// checked like any other request. Only the gateway's status counts it as a preflight, because the API may treat it
-	// as one.
+	// Lookalike resembles a preflight but can't be from a browser: it has an X-Volcano-Fence header or a body, or it
+	// lacks an Origin header. It's authenticated like any other request. The gateway's status report still counts it as
+	// a preflight, because the API may treat it as one.
 	Lookalike
 
 	// AnswerOnly is a preflight with a method override or an upgrade. The gateway can answer it but must not forward it
@@ -59,7 +59,7 @@ func (k Kind) At(route *policy.Route) Action {
 	switch {
 	case k == None || k == Lookalike:
 		return Check
-	case route.CORS.Value != nil: // even with auth: deny, so that the page can read its 403
+	case route.CORS.Value != nil: // even with "auth: deny", so that the page can send the actual request and read the 403
 		return Answer
 	case k == Forwardable && route.Preflight == policy.PreflightForward && route.Auth != policy.AuthDeny:
 		return Forward

@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// hasOtherIPs reports whether a admits an IP address that b refuses.
+// hasOtherIPs reports whether the receiver admits any IP address that b refuses.
 func (a *access) hasOtherIPs(b *access) bool {
 	switch {
 	case b.ips == nil, a.ips == b.ips:
@@ -24,7 +24,8 @@ func (a *access) hasOtherIPs(b *access) bool {
 	return !isCovered.(bool) //nolint:errcheck,forcetypeassert // the map has nothing else
 }
 
-// checksBeyond returns the policy fields that weaker must copy from r, for use in a warning.
+// checksBeyond names the policy fields that the weaker route would have to copy from r to be equally strict. The result
+// is used in warnings.
 func (r *Route) checksBeyond(weaker *Route) string {
 	if weaker.access.hasOtherIPs(r.access) {
 		return "auth and allowed_ips"
@@ -32,7 +33,8 @@ func (r *Route) checksBeyond(weaker *Route) string {
 	return "auth"
 }
 
-// droppedListWarning warns if r shadows a pattern that has allowed_ips and implicitly admits addresses outside that list.
+// droppedListWarning warns if r takes precedence over a pattern with allowed_ips but admits addresses outside that
+// list. If r sets allowed_ips itself, the difference is assumed to be intentional.
 func (t *Table) droppedListWarning(r *Route) *Warning {
 	if r.AllowedIPs.From == r.Prefix {
 		return nil
@@ -48,8 +50,9 @@ func (t *Table) droppedListWarning(r *Route) *Warning {
 		"add the same list, or allowed_ips: any if that is intended", displayPath(path), pattern.Name())}
 }
 
-// PreflightIPs returns the allowed_ips for a preflight that the gateway answers itself. It uses the route of the actual
-// request, which may be a pattern with a different list than the plain route that sets cors.
+// PreflightIPs returns the allowed_ips list for a preflight that the gateway answers itself. The list comes from the
+// route of the request that the preflight asks about. That route may be a pattern, so its list can differ from that of
+// the plain route on which cors is set.
 func (t *Table) PreflightIPs(method, path string) policy.Inherited[*policy.IPList] {
 	if asked, err := t.Match(&Request{Method: method, Path: path}); err == nil {
 		return asked.AllowedIPs

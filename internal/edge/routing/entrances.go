@@ -11,7 +11,7 @@ import (
 // Patterns are matched against the path that the client sends. A client can therefore bypass them if strip_prefix or a
 // path in the upstream URL exposes the same upstream paths under another prefix.
 
-// entrance is a route that forwards requests, with its paths as the upstream sees them.
+// entrance is one way to reach an upstream. It pairs a forwarding route with that route's paths as the upstream sees them.
 type entrance struct {
 	route *Route
 	paths routekey.Key
@@ -72,15 +72,15 @@ func (t *Table) otherEntrance(r *Route, byHost map[string][]entrance) string {
 	return ""
 }
 
-// guards reports whether pattern applies to a path that it matches. It doesn't if a plain route nested in the pattern
-// covers the path.
+// guards reports whether a pattern actually applies to a path that it matches. It returns false if the path belongs to
+// a more specific plain route nested in the pattern.
 func (t *Table) guards(pattern *Route, path string) bool {
 	plain := t.Covering(path)
 	return plain == pattern.Base || !pattern.key.Contains(&plain.key)
 }
 
-// leadsTo reports whether path resolves to the given plain route, either as is or with a suffix such as .json, which
-// sidesteps a longer plain route.
+// leadsTo reports whether a client can reach path through the given plain route. It also tries adding a suffix such as
+// .json, because a client can do that to avoid matching a longer plain route.
 func (t *Table) leadsTo(path string, plain *Route) bool {
 	return t.Covering(path) == plain || t.Covering(path+".json") == plain
 }

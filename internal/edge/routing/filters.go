@@ -16,8 +16,8 @@ func (r *Route) FiltersBeyond(names []string) (beyond []string) {
 	return beyond
 }
 
-// droppedFiltersWarning warns if r shadows a pattern but lacks its filters. It's easy to overlook that filters are
-// inherited only from plain routes.
+// droppedFiltersWarning warns if r takes precedence over a pattern but lacks that pattern's filters. It's easy to
+// overlook that filters are inherited only from plain routes.
 func (t *Table) droppedFiltersWarning(r *Route) *Warning {
 	saysNone := r.Filters.From == r.Prefix && len(r.Filters.Value) == 0
 	if saysNone {
@@ -32,8 +32,8 @@ func (t *Table) droppedFiltersWarning(r *Route) *Warning {
 		displayPath(path), pattern.Name(), strings.Join(pattern.FiltersBeyond(r.Filters.Value), ", "))}
 }
 
-// shadowedBy returns a pattern that r shadows and a sample path on which it does so. It considers only patterns that
-// satisfy isWanted, and returns nil if there are none.
+// shadowedBy finds a pattern that r takes precedence over, and returns it with a sample path that both match. It
+// considers only patterns that satisfy isWanted, and returns nil if there are none.
 func (t *Table) shadowedBy(r *Route, isWanted func(*Route) bool) (pattern *Route, path string) {
 	if !t.HasPatterns() || r.Prefix == "" {
 		return nil, ""

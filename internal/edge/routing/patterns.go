@@ -42,7 +42,7 @@ func (t *patternTree) below(segment string) *patternTree {
 	return t.children[name]
 }
 
-// pathMatch records that some reading of a path ends at or passes through a node.
+// pathMatch records that a path ends at or passes through a node, in at least one of its interpretations.
 type pathMatch struct {
 	node       *patternTree
 	endsHere   bool // false if the path continues below node
@@ -63,8 +63,9 @@ func (m pathMatch) route(method string) (best *Route) {
 // maxVisits limits the node visits per path. Typical paths need only a few per segment.
 const maxVisits = 2048
 
-// appendMatches appends every match that steps can reach. Like Tree.stepsReach, it tracks the set of reachable nodes
-// instead of enumerating readings, whose number doubles with each optional step. ok is false if it exceeds maxVisits.
+// appendMatches appends the matches for every interpretation of the path given by steps. Enumerating the
+// interpretations would be too slow, because each optional step doubles their number. Instead, like Tree.stepsReach, it
+// tracks the set of reachable nodes. ok is false if the search exceeds maxVisits.
 func (t *patternTree) appendMatches(all []pathMatch, steps []step) (_ []pathMatch, ok bool) {
 	all = t.appendOwnMatches(all, markEnds(steps), len(steps) > 0)
 
@@ -108,7 +109,8 @@ func (t *patternTree) child(name string) *patternTree {
 	return lookUp(t.children, name)
 }
 
-// mayHave reports whether name is short enough to match a child. A letter that folds to ASCII can take up to three bytes.
+// mayHave reports whether name is short enough to match a child. Child names are ASCII, but a matching name can be
+// three times as long, because some three-byte letters case-fold to ASCII.
 func (t *patternTree) mayHave(name string) bool { return len(name) <= 3*t.longest }
 
 // appendOwnMatches appends t's matches for a path that may end at t, continue below it, or both.
@@ -122,8 +124,8 @@ func (t *patternTree) appendOwnMatches(all []pathMatch, mayEnd, mayGoOn bool) []
 	return all
 }
 
-// appendMatchesWithoutSuffix appends the matches found by truncating name at each of its dots. name is the path's last
-// segment and t is the node before it.
+// appendMatchesWithoutSuffix appends the matches found by dropping a suffix such as .json from name, the path's last
+// segment. It tries cutting the name at each dot. The receiver is the node for the preceding segment.
 func (t *patternTree) appendMatchesWithoutSuffix(all []pathMatch, name string) []pathMatch {
 	for i := 0; i < len(name) && t.mayHave(name[:i]); i++ {
 		if name[i] != '.' {

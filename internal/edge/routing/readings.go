@@ -13,8 +13,8 @@ import (
 // maxDecodings is the maximum depth of nested percent-encoding in a path. Anything deeper is treated as an attack.
 const maxDecodings = 8
 
-// decodeFully returns a segment as the most lenient upstream would read it. ok is false if it has too many levels of
-// encoding, or a NUL byte: some upstreams end the path at a NUL, and others skip it.
+// decodeFully returns a segment as the most lenient upstream would read it. ok is false if the segment has too many
+// levels of encoding or contains a NUL byte. A NUL is ambiguous: some upstreams end the path there, and others skip it.
 func decodeFully(segment string) (_ string, ok bool) {
 	for range maxDecodings + 1 {
 		// Decode one level in each pass, until nothing changes.
@@ -23,8 +23,8 @@ func decodeFully(segment string) (_ string, ok bool) {
 			break
 		}
 
-		// Drop control characters only when nothing is left to decode, because strings.Map also replaces
-		// incomplete UTF-8 sequences.
+		// Drop control characters only when nothing is left to decode. Any earlier, strings.Map would also replace
+		// partial UTF-8 sequences that a later pass could still complete.
 		if decoded == segment {
 			decoded = strings.Map(dropControls, segment)
 		}
