@@ -3,7 +3,7 @@
 local DAY = 24 * 60 * 60 * 1000000
 local MAX_DAY_CALLERS = 10000
 
--- take_minute calls take_caller if the caller has a per-minute limit, and take otherwise.
+-- take_minute calls take_caller() if the caller has a per-minute limit. Otherwise it calls take().
 local function take_minute(caller, window, limit, now)
   if caller.limit ~= UNLIMITED then return take_caller(caller, window, limit, 0, false, now) end
   local after, admitted = take(window, limit, 0, false, now)

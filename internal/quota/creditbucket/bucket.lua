@@ -11,7 +11,7 @@ local function add_to_bucket(bucket, credits)
 end
 
 local function refill_bucket(bucket, passed)
-  add_to_bucket(bucket, 0) -- cap the debt, in case the limit was lowered
+  add_to_bucket(bucket, 0) -- adding 0 reapplies the cap on the deficit, in case the limit was lowered
   bucket.lacking = math.max(0, bucket.lacking - bucket.size * math.max(0, passed) / bucket.period)
 end
 

@@ -1,9 +1,12 @@
 -- Keeps a gateway from making decisions based on possibly incomplete data. recovery.go explains epochs. Runs after write.lua.
 --
--- The epoch and pause are stored in the primary's record; see epoch.lua. In a cluster that record is in another hash
--- slot, so the gateway passes both in, and '{<project>}:epoch' holds the epoch in which the project was last used. If
--- that key is missing, either the project is new or the node was flushed. The script then writes a placeholder to the
--- key, and the gateway checks the node and retries. If the placeholder is still there, no FLUSHALL ran after the check.
+-- The epoch and the end of its pause are stored in the primary's record; see epoch.lua. In a cluster, this script can't
+-- read that record, because it is in another hash slot. The gateway passes both values as arguments instead, and the
+-- '{<project>}:epoch' key holds the epoch in which the project was last used.
+--
+-- If that key is missing, either the project is new or the node was flushed. The script writes a placeholder to the
+-- key, and the gateway checks the node for data loss and retries. If the retry still finds the placeholder, the node
+-- can't have been flushed since the check.
 
 local function write_epoch(key, epoch)
   write_even_if_full()
@@ -12,9 +15,9 @@ end
 
 -- guard(key, found, given, checked, now) -> stale, paused_until, new_epoch
 --   found      the value of key, or false
---   given      the gateway's '<epoch> <paused until> <previous epoch>'; all 0 if it needs to check the server
---   checked    the value of stale from the previous run, if the gateway has checked the server since; otherwise ''
---   stale      non-nil if the gateway needs to check the server
+--   given      the gateway's '<epoch> <paused until> <previous epoch>'; all 0 if it needs to check Redis
+--   checked    the previous run's 'stale' result, if the gateway has checked Redis since; otherwise ''
+--   stale      non-nil if the gateway needs to check Redis for data loss
 --   new_epoch  the value to write to key, or nil
 local function guard(key, found, given, checked, now)
   if string.sub(key, -7) == 'primary' then

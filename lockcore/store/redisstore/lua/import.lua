@@ -19,7 +19,7 @@ for i = 1, #KEYS - 3 do
   merged[i] = lease
 end
 
-redis.call('SET', fence_key, format('%d', last)) -- written first, so that a full server refuses the whole import
+redis.call('SET', fence_key, format('%d', last)) -- the first write; if Redis is out of memory, the whole import fails here
 for _, lease in ipairs(merged) do
   index({lease})
   write_lease(lease)

@@ -1,7 +1,9 @@
--- merge returns the newer of two versions of a lock's record. It returns a on a tie, and b if a is nil.
+-- merge returns the newer of two versions of a lock's record. On a tie it returns the first. If the first is nil, it
+-- returns the second.
 --
--- The higher fencing token wins. If the tokens are equal, a release (expiry 0) wins, and otherwise the later expiry.
--- This is a total order, so gateways can restore their records in any order and any number of times.
+-- The higher fencing token wins. If the tokens are equal, a release (expiry 0) beats a lease, and a later expiry beats
+-- an earlier one. This is a total order, so the result is the same no matter how often or in what order gateways
+-- restore their records.
 
 local function merge(a, b)
   if not a then return b end

@@ -2,8 +2,8 @@
 --
 -- call_reply.go recognizes corrupt records by the word CORRUPT.
 
--- '..' and tostring turn 4503599627370497 into 4.5035996273705e+15, whereas '%d' is exact and also faster.
--- For parsing, prefer 's + 0', which parses the string once; tonumber(s) parses it twice.
+-- Format numbers with '%d', which is exact and faster than tostring or the '..' operator. Those turn 4503599627370497
+-- into 4.5035996273705e+15. To parse a number, prefer 's + 0', because tonumber(s) parses the string twice.
 local format = string.format
 
 local function corrupt(what) error('CORRUPT ' .. what, 0) end

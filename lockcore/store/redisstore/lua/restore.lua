@@ -17,18 +17,19 @@ local last = whole(redis.call('GET', fence_key) or '0', 'fence record')
 local restored, conflicts, freed = 0, 0, 0
 local omitted = {}
 
--- If scripts can't call INFO, rely on the gateway's earlier memory check.
+-- memory() returns nil if scripts aren't allowed to call INFO. In that case, rely on the gateway's earlier memory check.
 local ceiling = tonumber(ARGV[2])
 local releases_fit = ceiling < 0 or ceiling > 0 and (memory() or 0) <= ceiling
 
--- granted_again reports whether a remembered lease's lock was granted to another owner in this epoch.
+-- granted_again reports whether a lease from the gateway's memory conflicts with the one in Redis. That is the case if
+-- the lock was granted to another owner during this epoch.
 local function granted_again(remembered, found)
   return remembered.expires > 0 and found and found.owner ~= remembered.owner
     and tonumber(found.fence) > math.max(tonumber(ARGV[1]), tonumber(remembered.fence))
 end
 
--- release frees a lock. If memory is short, it adds no tombstone, because tombstones that replace other gateways'
--- leases could keep Redis full.
+-- release frees a lock and normally leaves a tombstone. If memory is short, it just deletes the lease. Replacing the
+-- leases that other gateways restored with tombstones could keep Redis full.
 local function release(found, lease, position)
   local was_held = found and found.expires > 0
   local was_released = found and found.expires == 0
@@ -42,13 +43,13 @@ end
 
 local function restore(found, remembered, position)
   local lock = string.sub(remembered.key, LOCK_START)
-  local is_mark = string.sub(lock, -5) == '.done' -- marks can't conflict: each success replaces one, and no work runs under it
+  local is_mark = string.sub(lock, -5) == '.done' -- a job's success record; replacing it is normal, not a conflict
   if granted_again(remembered, found) and not is_mark then conflicts = conflicts + 1 end
   last = math.max(last, tonumber(remembered.fence))
   local lease = merge(found, remembered)
   if lease.expires == 0 then return release(found, lease, position) end
 
-  -- Redis may have evicted the lease or either of the sorted sets.
+  -- Redis may have evicted the lease or either sorted set independently, so repair each one separately.
   if index({lease}) == 0 then redis.call('ZADD', names_key, '0', lock) end
   if lease == remembered then
     write_lease(lease)
@@ -59,7 +60,7 @@ end
 write_even_if_full()
 for i, value in ipairs(redis.call('MGET', unpack(KEYS, 4))) do
   local key = KEYS[i + 3]
-  local intact, found = pcall(read_lease, key, value) -- safe to skip if corrupt, since the lock then can't be granted
+  local intact, found = pcall(read_lease, key, value) -- a corrupt record is safe to skip, because its lock can't be granted
   if intact then restore(found, read_lease(key, ARGV[i + 2]), i - 1) end
 end
 redis.call('SET', fence_key, format('%d', last))

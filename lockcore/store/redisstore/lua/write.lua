@@ -3,11 +3,11 @@
 -- KEYS  1 fence  2 leases  3 names; the script that follows may have more
 
 local fence_key, index_key, names_key = KEYS[1], KEYS[2], KEYS[3]
-local LOCK_START = #'{00000000-0000-0000-0000-000000000000}:lease:' + 1 -- position of the lock key in a lease key
-local LATEST_RESTORE = 120 -- seconds after a recovery pause during which releases are protected from late restores
+local LOCK_START = #'{00000000-0000-0000-0000-000000000000}:lease:' + 1 -- where the lock's name starts in a lease's Redis key
+local LATEST_RESTORE = 120 -- seconds after a recovery pause during which releases still leave tombstones
 
--- A full server checks only a script's first write, and allows it if it needs no memory. Starting with such a write
--- therefore lets all later ones through.
+-- write_even_if_full lets the script write even if Redis is out of memory. Redis checks for free memory only on a
+-- script's first write. PERSIST needs no memory, so it passes that check, and all later writes are allowed.
 local function write_even_if_full() redis.call('PERSIST', fence_key) end
 
 -- index adds leases to the sorted sets and returns how many weren't already there.
@@ -42,16 +42,19 @@ local function write_lease(lease)
     'PXAT', format('%d', lease.expires + GRACE + TAKEOVER_WINDOW))
 end
 
--- mark_released writes a tombstone so that a released lease can't be restored. step sees it as a lease that expired in 1970.
+-- mark_released writes a tombstone so that a released lease can't be restored. To step(), the tombstone looks like a
+-- lease that expired in 1970.
 local function mark_released(lease)
   redis.call('SET', lease.key, '00000000-0000-0000-0000-000000000000 ' .. lease.fence .. ' 0 0 ', 'EX', LATEST_RESTORE)
 end
 
 -- announce_freed tells all gateways that this lease and all earlier ones on the lock have ended. They remember that
--- until the lease's expiry. All databases on a server share the channel.
+-- until the lease's expiry. The message includes the database number, because all databases on a Redis server share the
+-- channel.
 --
--- The message is sent without waiting for replicas, and even by a primary that has been replaced, so pass a real
--- fencing token only if an operator asked to free the lock.
+-- Pass a real fencing token only if an operator asked to free the lock. The message is sent without waiting for
+-- replicas, and even a primary that has been replaced can send it. It could therefore end a lease that is still valid
+-- on the new primary.
 local function announce_freed(database, lease)
   redis.pcall('PUBLISH', 'locks:released', format('freed %s %s %d %s', database, lease.fence, lease.expires, lease.key))
 end

@@ -5,7 +5,7 @@
 
 for key = tonumber(ARGV[1]), tonumber(ARGV[2]) do
   local members = redis.call('ZRANGEBYSCORE', KEYS[1], key, key)
-  if #members > 4 then -- merging fewer isn't worth the write
+  if #members > 4 then -- merging four records or fewer isn't worth the write
     for i = 2, #members do
       members[i] = string.sub(members[i], 9) -- strip the key
     end

@@ -1,4 +1,4 @@
--- Performs a compare-and-swap on rows of a list; see Swap in package lists.
+-- Performs a compare-and-swap on rows of a list; see Swap in the lists package.
 --
 -- KEYS  1 {audit}{lists}:<list>        hash: '<group>/<name>' -> JSON
 --       2 {audit}{lists}:<list>:sizes  hash: group -> row count
@@ -32,7 +32,7 @@ local function swap(key, old, new)
 end
 
 if ARGV[3] == '1' then
-  redis.call('PERSIST', KEYS[1]) -- a full server checks only a script's first write, and allows one that needs no memory
+  redis.call('PERSIST', KEYS[1]) -- Redis checks for free memory only on a script's first write; this one needs none
 end
 
 local outcomes = {}

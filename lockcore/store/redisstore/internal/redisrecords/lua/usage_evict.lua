@@ -9,8 +9,9 @@ if redis.call('HEXISTS', KEYS[1], ARGV[1]) == 0 then
   return 'gone'
 end
 
--- UNLINK frees memory in a background thread. Check for pending frees before reading the memory usage, because the
--- thread may finish between the two calls.
+-- UNLINK frees memory in a background thread, so the reported usage is too high until that thread finishes. Check for
+-- pending frees before reading the usage. In the opposite order, the thread could finish between the two calls and a
+-- stale figure would look current.
 local info = redis.pcall('INFO', 'memory')
 if type(info) == 'string' and string.find(info, '\nlazyfree_pending_objects:[1-9]') then
   return 'freeing'

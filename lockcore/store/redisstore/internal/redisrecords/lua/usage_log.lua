@@ -5,13 +5,13 @@
 -- those lines holds a project's monthly requests and credits, its daily requests and credits, and its ID.
 --
 -- An unbroken chain of IDs proves that a reader has seen every write:
---  - Every gateway version counts each entry in the day's summary. A record links to the previous one only if that
---    count didn't change in between; otherwise the link is 0. So any unlogged write, such as one from a 0.15.0 gateway
---    or a store copy, breaks the chain.
+--  - Some writes bypass this log, such as those from a 0.15.0 gateway or a store copy. They still increase the entry
+--    count in the day's summary. If that count has changed since the last record, the next record gets 0 as its
+--    previous ID, which breaks the chain.
 --  - IDs are microsecond timestamps rather than a counter, so if Redis rolls back to an earlier state, a new record
 --    never reuses the ID of a lost one.
 
-local field_bytes = 150 -- size that a summary assumes per hash field, including its value and hash bucket
+local field_bytes = 150 -- estimated size of one hash field, including its value and hash bucket
 
 local most_records = 2000  -- about 3 MB, at up to 25 projects per record
 local record_seconds = 30  -- gateways read the log every five seconds
@@ -36,8 +36,8 @@ local function last_record(log)
   return 0, nil
 end
 
--- trim_log evicts old records and renews the log's TTL. It always keeps the last record, so that the chain survives an
--- idle period.
+-- trim_log evicts old records and renews the log's TTL. It always keeps the last record, so that the next one can link
+-- to it even after an idle period.
 local function trim_log(log, last_id, now)
   local too_old = math.min(last_id - 1, now - record_seconds * 1000000)
   redis.call('ZREMRANGEBYSCORE', log, '-inf', string.format('%.0f', too_old))
@@ -55,7 +55,7 @@ local function append_record(log, entries_before, entries_after, lines)
 
   local head = string.format('%.0f %.0f %d %d\n', id, previous, entries_after, #lines)
   redis.call('ZADD', log, string.format('%.0f', id), head .. table.concat(lines, '\n'))
-  redis.call('EXPIRE', log, unused_seconds) -- the log may be new
+  redis.call('EXPIRE', log, unused_seconds) -- ZADD may have just created the key, without a TTL
   return id
 end
 
