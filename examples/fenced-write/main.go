@@ -14,7 +14,8 @@ import (
 	locks "github.com/project-locks/gateway/clients/go"
 )
 
-// The read query also stores the fencing token, so that an earlier holder can't write between our read and our write.
+// read fetches the report. It also stores the fencing token, so that an earlier holder can't write between our read and
+// our write.
 const read = `
 	INSERT INTO reports VALUES ('sales', '', $1)
 	ON CONFLICT (name) DO UPDATE SET fencing_token = excluded.fencing_token RETURNING body`
