@@ -1,8 +1,10 @@
 // @ts-check
 
-// Builds a CommonJS copy of the package in cjs/ for tools, such as Jest, that can't require an ES module. npm runs this
-// script when it packs the package or installs it from git or a directory, where no compiler is available. The script
-// converts named imports and exports and fails on any import or export statement that it can't convert.
+// Builds a CommonJS copy of the package in cjs/ for tools, such as Jest, that can't require an ES module.
+//
+// npm runs this script when it packs the package or installs it from git or a directory. No compiler is available then,
+// so the script uses regular expressions to convert named imports and exports. It fails on any import or export
+// statement that it can't convert.
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 

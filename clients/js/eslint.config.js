@@ -25,8 +25,8 @@ const exempt = [
   'internal/admin/console/assets/console.js'
 ]
 
-// With checkJs, tsc would also check any exempt file that another file imports. Instead, each source file opts in to
-// type checking, and this rule enforces that.
+// This rule requires each source file to opt in to type checking. The checkJs option can't be used instead, because tsc
+// would then also check any exempt file that another file imports.
 const tsCheck = {
   create: (context) => ({
     Program(node) {

@@ -57,8 +57,9 @@ export function isLookingUp(url) {
 }
 
 /**
- * Records the addresses that time out while a request is connecting. If the request itself times out, its address is
- * recorded too. Otherwise a hung gateway that still accepts connections would always be tried first.
+ * Records the addresses that time out while a request is connecting. If the request connects but then times out, the
+ * connected address is recorded too. Otherwise a hung gateway that still accepts connections would always be tried
+ * first.
  * @param {import('node:http').ClientRequest} request
  * @param {AbortSignal} [signal] the request's abort signal
  */
@@ -78,11 +79,11 @@ export function noteSilentAddresses(request, signal) {
 
 /**
  * Limits how long a request keeps connecting after one address fails, so that the caller can retry. Node has no timeout
- * for the last address, so an unresponsive one would use up the request timeout even if the gateway had since restarted
- * on another address.
+ * for the last address that it tries. If that address is unresponsive, it uses up the whole request timeout, even if
+ * the gateway has since come back on an earlier one.
  *
- * An unroutable address won't recover, so retrying would only restart a slow connection attempt. In that case, the
- * request is aborted only if the hostname resolves to a new address.
+ * The exception is when the failed addresses were all unroutable. They won't recover, so retrying would only restart a
+ * slow connection attempt. In that case, the request is aborted only if the hostname resolves to a new address.
  * @param {import('node:http').ClientRequest} request
  */
 export function limitConnecting(request) {

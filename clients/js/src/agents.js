@@ -9,8 +9,9 @@ import { isThisMachine } from './proxy.js'
 
 /** @typedef {http.Agent & { options?: any, createConnection?: any }} Agent */
 
-// idleTimeout is how long an idle connection stays open. It exceeds the renewal interval because a new connection needs
-// a DNS lookup, which can fail or queue behind the application's work in Node's thread pool.
+// idleTimeout is how long an idle connection stays open. It exceeds the renewal interval so that renewals can reuse
+// their connection. A new connection would need a DNS lookup, which can fail or queue behind the application's work in
+// Node's thread pool.
 const idleTimeout = 90_000
 
 // Agents shared by all clients, keyed by the global agent they were copied from.
@@ -49,8 +50,8 @@ export function agentFor(url, preferred) {
 }
 
 /**
- * Returns a copy of the global agent with no connection limit. With a limit, waiting requests could take every
- * connection and block the release they're waiting for.
+ * Returns a copy of the global agent with no connection limit. With a limit, requests waiting for a lock could occupy
+ * every connection, leaving none for the request that releases the lock.
  * @param {string} url
  * @returns {Agent}
  */
@@ -60,7 +61,7 @@ export function newAgent(url) {
   if (isThisMachine(url)) delete options.proxyEnv
 
   const agent = new protocol.Agent({ ...options, keepAlive: true, maxSockets: Infinity, maxTotalSockets: Infinity })
-  // The timeout option won't do, because it also applies while connecting.
+  // Set the idle timeout on free sockets only. The agent's `timeout` option would also apply while connecting.
   return agent.on('free', (socket) => socket.setTimeout(idleTimeout))
 }
 

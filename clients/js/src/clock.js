@@ -37,8 +37,8 @@ export function onAbort(signal, callback) {
   return () => signal.removeEventListener('abort', callback)
 }
 
-// linger calls action with a new signal that aborts `time` ms after the given signal does. If the given signal has
-// already aborted, the delay starts now.
+// linger lets `action` continue briefly after a cancellation. It calls `action` with a new signal that aborts `time` ms
+// after the given signal does. If the given signal has already aborted, the delay starts now.
 export async function linger(signal, time, action) {
   const later = new AbortController()
   let timer
@@ -53,8 +53,8 @@ export async function linger(signal, time, action) {
   }
 }
 
-// afterIdle calls callback after the given time and returns a function that cancels the timer. Each event loop stall
-// counts as one second at most, because the process can't read a response while it's blocked.
+// afterIdle is like setTimeout, except that each event loop stall counts as one second at most. A blocked process can't
+// read a response, so a long stall shouldn't make a request time out. It returns a function that cancels the timer.
 export function afterIdle(time, callback) {
   let timer
   const wait = (left) => { timer = left > 1000 ? setTimeout(() => wait(left - 1000), 1000) : setTimeout(callback, left) }

@@ -21,8 +21,8 @@ const probeTimeout = 10_000
 // probeTick is how often a probe checks whether it should give up.
 const probeTick = 500
 
-// slowAcquire is how long a non-waiting acquire may take before it triggers a probe. By default, the gateway waits two
-// seconds for its store.
+// slowAcquire is how long a non-waiting acquire may take before it triggers a probe. It exceeds the two seconds that
+// the gateway waits for its store by default.
 const slowAcquire = 3000
 
 /**
@@ -71,7 +71,8 @@ export class Connections {
   }
 
   /**
-   * Allows probes to keep connecting while call is pending, instead of giving up early to let the process exit.
+   * Lets probes keep connecting until `call` settles. When no such call is pending, a probe that is still connecting
+   * gives up early so that the process can exit.
    * @template T
    * @param {Promise<T>} call
    */
@@ -85,8 +86,8 @@ export class Connections {
   }
 
   /**
-   * Aborts a stalled acquire once a probe finds a working connection, so that it's retried on that connection. Letting
-   * it time out could use up the caller's entire wait.
+   * Starts a probe if an acquire request stalls. If the probe finds a working connection, the acquire is aborted so
+   * that it's retried on that connection. Letting it time out instead could use up the caller's entire wait.
    * @param {ClientRequest} sent
    * @param {Agent} agent the agent that sent the request
    * @param {string} path
@@ -139,8 +140,10 @@ export class Connections {
   }
 
   /**
-   * Reports whether a new agent can reach a gateway. A connecting socket keeps the process alive, which a probe must
-   * not do, so the probe gives up early if it's still connecting and no call needs its result.
+   * Reports whether a new agent can reach a gateway.
+   *
+   * A probe must not keep the process alive, but a socket that is still connecting does. The probe therefore gives up
+   * early if it hasn't connected yet and no call needs its result.
    * @param {string} path the lock's URL path
    * @param {Agent} agent
    * @returns {Promise<boolean>}

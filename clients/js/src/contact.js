@@ -25,8 +25,9 @@ export class Contact {
   #canReport
 
   /**
-   * @param {() => boolean} canReport reports whether a finished run can still be reported before its lease expires.
-   * Giving up would lose that result, so a refused key is then treated as an outage, in case it's replaced in time.
+   * @param {() => boolean} canReport returns true while there is still time to report a finished run. During that time,
+   * requests are retried even if the gateway refuses the API key. The key may be replaced in time, and giving up would
+   * lose the run's result.
    */
   constructor(canReport) {
     this.#canReport = canReport

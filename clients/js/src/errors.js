@@ -3,8 +3,8 @@ import { STATUS_CODES } from 'node:http'
 // nextInLine is the holder name that the gateway reports while a free lock is reserved for the first waiter.
 export const nextInLine = 'next in line'
 
-// Each class defines name as a getter because the stack trace, which starts with the name, is captured before instance
-// fields are initialized.
+// Each class defines `name` as a getter so that the name appears in stack traces. An instance field would be
+// initialized too late, after the stack trace is captured.
 
 export class ResponseError extends Error {
   get name() { return 'ResponseError' }
@@ -17,7 +17,7 @@ export class ResponseError extends Error {
     this.requestId = requestId(response)
     this.retryAfter = retryAfter(response)
     this.job = body.job // job state, sent with lease_limit_reached if the acquire requested it
-    this.oldKey = response.oldKey // the key was refused, but the key file has since changed
+    this.oldKey = response.oldKey // the API key was refused, but the key file has since changed
   }
 }
 
@@ -35,7 +35,7 @@ export class LockHeldError extends ResponseError {
     this.acquiredAt = toDate(since)
     this.availableAt = toDate(body.available_at)
     this.waited = response.headers.has('Preference-Applied') // the gateway waited before it responded
-    // When the gateway responded, on its own clock and up to a second early. NaN if unknown.
+    // The estimated time of the response on the gateway's clock, or NaN if unknown. It may be up to a second too early.
     this.respondedAt = Date.parse(body.available_at) - 1000 * parseInt(response.headers.get('Retry-After'))
   }
 }

@@ -8,8 +8,8 @@ import { throughProxy } from './proxy.js'
 // fetchHTTP1 is a minimal fetch that always uses HTTP/1.1, so a retry after a timeout gets a new connection. As of Node
 // 26, the built-in fetch uses HTTP/2, where every retry could reuse the same dead connection until the lease expires.
 //
-// timeout only determines how long each IP address is tried; use signal to abort the request. onSent receives Node's
-// ClientRequest, and onStale is called if a reused connection turns out to be closed.
+// `timeout` only determines how long each IP address is tried; use `signal` to abort the request. `onSent` receives
+// Node's ClientRequest. `onStale` is called if a reused connection turns out to be closed.
 export async function fetchHTTP1(url, { method, headers, body, signal }, timeout, /** @type {any} */ { agent = agentFor(url), onSent, onStale } = {}) {
   const sent = protocolOf(url).request(url, { method, headers, signal, agent, autoSelectFamilyAttemptTimeout: attemptTimeout(timeout) })
   sent.on('error', () => {}) // otherwise a connection error in mid-response would crash the process

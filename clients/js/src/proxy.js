@@ -5,8 +5,9 @@ import { STATUS_CODES } from 'node:http'
 import { ResponseError } from './errors.js'
 
 /**
- * Reports whether the URL's host is a loopback or wildcard address, both of which reach this machine. Node would proxy
- * even these requests, so the proxy would see the key and connect to its own host instead.
+ * Reports whether the URL's host is a loopback or wildcard address, both of which refer to this machine. By default,
+ * Node sends even these requests through a configured proxy. That would deliver them to the proxy's machine and expose
+ * the API key.
  * @param {string} url
  */
 export function isThisMachine(url) {
@@ -23,7 +24,7 @@ export function throughProxy(agent, url) {
   const address = String(agent.proxy ?? builtInProxy(agent, new URL(url)))
   if (!URL.canParse(address)) return ''
 
-  // An unescaped /, ? or # in the password cuts the host short, so printing the host could leak part of the password.
+  // If the password contains an unescaped /, ? or #, part of it may be parsed as the host, so don't print the host.
   const { host, pathname, search, hash } = new URL(address)
   if ((pathname + search + hash).includes('@')) return ' through a proxy with an invalid URL (percent-encode its password)'
   return ` through the proxy ${host}`

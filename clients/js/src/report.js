@@ -10,8 +10,10 @@ import { hadNoEffect, isLost } from './failures.js'
 /** @import { Gateway } from './gateway.js' */
 
 /**
- * Releases the lock and asks the gateway to write the mark. Returns the run's end time on the gateway's clock, or
- * undefined if an older gateway refused the request. Except in that case, it sets claim.settled, even if it throws.
+ * Releases the lock and asks the gateway to record the job's success. Returns the run's end time on the gateway's
+ * clock. It sets claim.settled even if it throws.
+ *
+ * If an older gateway refuses the request, it instead returns undefined and leaves claim.settled unset.
  * @param {Gateway} gateway
  * @param {Claim} claim
  * @param {AbortSignal} [caller]
@@ -64,7 +66,7 @@ async function reportSuccess(gateway, claim, signal, end) {
     })
   }
   await claim.whileRetrying(claim.contact.retry(send, signal, end)).catch((/** @type {any} */ error) => {
-    if (!endedAt) throw error // the gateway confirms a retried report even if the lock has a new holder
+    if (!endedAt) throw error // ignore errors once recorded: a retried report may find the lock with a new holder
   })
   return endedAt
 }
