@@ -205,7 +205,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 		c.expectRequest()
 	}
 
-	mayBeHTTP2 := c.isNew && c.listener.http2.server != nil // isNew is never set for HTTP/2 streams or TLS connections
+	mayBeHTTP2 := c.isNew && c.listener.http2.server != nil // c.isNew is never set if c is an HTTP/2 stream or is wrapped in TLS
 	n, err := c.read(c.Conn, p)
 	c.noteTimeout(err)
 	if c.checkProxyHeader {
