@@ -20,8 +20,8 @@ const (
 // Refusals counts over-quota requests by project. To bound cardinality, only the projects with the most refusals get
 // their own label; the rest share the label "other".
 //
-// The ranking is updated once a minute. To get its own label, a project needs about twice the refusal rate of the
-// lowest-ranked labeled project, which it then replaces. The new project's earlier refusals stay under "other", so no
+// The ranking is updated once a minute. When all labels are taken, an unlabeled project needs about twice the refusal
+// rate of the lowest-ranked labeled project to replace it. The new project's earlier refusals stay under "other", so no
 // series ever decreases. A series that disappears and later returns starts from zero, as it would after a restart.
 type Refusals struct {
 	*prometheus.CounterVec
