@@ -140,7 +140,7 @@ type loss struct {
 
 	// The owner's renewals between the lease's last extension and its expiry. During a flood, only some are recorded.
 	failed       []*audit.Entry // renewals that failed with anything but lock_ownership_lost
-	firstRefusal *audit.Entry   // first renewal that got lock_ownership_lost before l.refusal did, or nil
+	firstRefusal *audit.Entry   // first renewal before l.refusal that got lock_ownership_lost, or nil
 	hasUnread    bool           // true if the renewal search hit a limit
 	failuresErr  error          // error from the renewal search, if any
 }
