@@ -108,7 +108,8 @@ func accept(found *Key) (auth.Principal, error) {
 	return p, nil
 }
 
-// Temporary refusals for credentials that may be valid. Clients retry a lease renewal for a while if it gets one of these.
+// Temporary refusals for credentials that may be valid. If a lease renewal gets one of these, the gateway keeps
+// rechecking its credential for a while before responding.
 var (
 	errMayBeNew  = notYet("the key is unknown, and the gateway can't check now whether it's new")
 	errNeverRead = notYet("the gateway hasn't been able to read the registry since it started")
