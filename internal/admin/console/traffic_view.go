@@ -92,7 +92,8 @@ func (v view) during(start, end time.Time) view {
 }
 
 // drillDown returns a view that breaks down v's requests further. It groups them by project, endpoint or API key,
-// choosing the first that v doesn't already filter on. As a last resort, it groups them by status.
+// choosing the first that v doesn't already filter on. A user filter also rules out grouping by key. As a last resort,
+// it groups them by status.
 func (v view) drillDown() view {
 	switch {
 	case !v.has("project"):
