@@ -118,7 +118,7 @@ func revocationChanges(before, after *policy.Policy, projects []uuid.UUID) (all 
 		}
 
 		note := func(change string, in, notIn policy.Project) {
-			for _, key := range in.RevokedIDs() { // RevokedIDs never returns a secret, even if one was pasted into the policy
+			for _, key := range in.RevokedIDs() { // RevokedIDs hides any signed or issued key that was pasted into the policy
 				if !notIn.Revoked(key) {
 					all = append(all, fmt.Sprintf("%s: %s %.200s", projectLabel(before, after, id), change, key))
 				}
