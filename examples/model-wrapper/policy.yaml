@@ -3,8 +3,8 @@
 error_format: nested # the error format that OpenAI's SDKs expect
 
 routes:
-  # Deny everything except the POST route below. api_ignores_method_field is safe here because the wrapper ignores
-  # method overrides in the request body.
+  # The POST route below protects only its own method and path, so deny everything else. api_ignores_method_field is
+  # safe here because the wrapper ignores method overrides in the request body.
   /: {auth: deny, api_ignores_method_field: true}
   POST /v1/chat/completions:
     auth: required
