@@ -14,8 +14,8 @@ import (
 // serviceCommand is a wrapper, installed by the OS package, that runs commands with the systemd service's settings.
 const serviceCommand = "gateway-service"
 
-// serviceHint returns advice to append to a configuration error. If the systemd service is installed and no GATEWAY_*
-// variables are set, the user probably meant to use the service's settings. In all other cases, it returns "".
+// serviceHint returns advice to append to a configuration error if the user probably meant to use the systemd service's
+// settings: the service is installed and no GATEWAY_* variables are set. Otherwise it returns "".
 func (p process) serviceHint() string {
 	for name := range p.environ {
 		if strings.HasPrefix(name, "GATEWAY_") {
