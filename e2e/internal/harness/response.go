@@ -12,8 +12,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// Response is a response from the gateway. Some of its methods are assertions, which fail the test on a mismatch. They
-// return either nothing or the Response itself, for chaining.
+// Response is a response from the gateway. Some of its methods are assertions, which fail the test on a mismatch. These
+// include every method that returns nothing or returns the Response for chaining.
 type Response struct {
 	t              testing.TB
 	gateway        *Gateway

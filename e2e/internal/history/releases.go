@@ -43,7 +43,7 @@ func takenAfterRelease(lock History) string {
 }
 
 // isFinal reports whether the request ends its owner's claim on the lock for good. It must be a confirmed release, and
-// none of the owner's acquires may be able to take effect after it.
+// the owner must have no acquire that could take effect after it.
 func isFinal(release Request, ofOwner History) bool {
 	if release.GivesUp {
 		return release.Decided() // cancels the wait even if another owner holds the lock
