@@ -97,8 +97,8 @@ func (a *accounts) find(c *fiber.Ctx) (string, error) {
 	})
 }
 
-// app returns a Fiber app that serves the account routes. They can't be filters, because filters can't read or write
-// bodies. The gateway treats the app like any other upstream.
+// app returns a Fiber app that serves the account routes. They can't be filters, because a filter can't read the
+// request body or send a successful response. The gateway treats the app like any other upstream.
 func (a *accounts) app() *fiber.App {
 	app := fiber.New(fiber.Config{DisableStartupMessage: true})
 	app.Post("/account/login", a.logIn)
