@@ -57,9 +57,9 @@ export function isLookingUp(url) {
 }
 
 /**
- * Records the addresses that time out while a request is connecting. If the request connects but then times out, the
- * connected address is recorded too. Otherwise a hung gateway that still accepts connections would always be tried
- * first.
+ * Records the addresses that time out while a request is connecting. If the whole request times out, the address that
+ * it was connected or connecting to is recorded too. Otherwise a hung gateway that still accepts connections would
+ * always be tried first.
  * @param {import('node:http').ClientRequest} request
  * @param {AbortSignal} [signal] the request's abort signal
  */
