@@ -22,8 +22,8 @@ func (l Locks) notFound(c *fiber.Ctx) error {
 }
 
 // writeUnmatched logs a request below /locks that matched no endpoint. These requests don't count against any quota, so
-// even a client with a valid API key could flood the log with them. They are therefore throttled like unauthenticated
-// requests in the log.
+// even a client with a valid API key could flood the log with them. Their events are therefore capped like those of
+// unauthenticated clients.
 func (a *Audit) writeUnmatched(c *fasthttp.RequestCtx, r *Record) {
 	destination := a.log.Choose(auditlog.Flood{Status: r.Status}, auditlog.Caller{Address: a.client(c)}, auditlog.Nowhere)
 	if destination == auditlog.Nowhere {
