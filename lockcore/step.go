@@ -87,8 +87,8 @@ type Command struct {
 // Waiting indicates whether a caller is waiting for the lock, and whether others are ahead of it.
 type Waiting uint8
 
-// The waiting states. First means that the caller is at the front of the queue, and Queued means that others are ahead
-// of it. A Queued caller can extend its own lease but can't take a free lock.
+// The waiting states. First means that the caller is at the front of its gateway's local queue, and Queued means that
+// others may be ahead of it. A Queued caller can extend its own lease but can't take a free lock.
 const (
 	NotWaiting Waiting = iota
 	First

@@ -32,10 +32,11 @@ type Store interface {
 	// Decide counts one request and, if the quota admits it, runs the command. Both happen atomically, at a single
 	// instant on the store's clock. When Decide returns, the result is as durable as the store can make it.
 	//
-	// Two kinds of charge always come with lockcore.NoOp: one that counts or refunds a batch of requests, and one for
-	// which Charge.IsPlain is false.
+	// Two kinds of charge always come with lockcore.NoOp: one that counts requests in advance or refunds them, and one
+	// for which Charge.IsPlain is false.
 	//
-	// If a lock is released while a request is waiting for it, the store notifies every gateway through the callback in Options.
+	// If a lock is released while a request is waiting for it at any gateway, the store notifies every gateway through
+	// the callback in Options.
 	//
 	// A refused request is a Decision, not an error. An error means that the store could not decide. It wraps
 	// ErrNotApplied if nothing was changed, or ErrUnknown if the command may have been applied. Decide never retries a
@@ -76,9 +77,9 @@ type Decision struct {
 	// Mark describes the record of a scheduled job's last success. It's zero unless the command sets lockcore.Job and
 	// the store supports jobs.
 	//
-	// For an acquire, Mark is the result of reading that record. For a release, it confirms that the success is
-	// recorded. Its verdict is then Granted if this release wrote the record, or Observed if an existing record was
-	// kept.
+	// For an acquire, Mark is the result of reading that record. For a release, its verdict is Granted if this release
+	// wrote the record, or Observed if an existing record already covers the success. Mark is zero if the success
+	// wasn't recorded.
 	Mark lockcore.Result
 }
 

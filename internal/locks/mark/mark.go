@@ -2,8 +2,8 @@
 //
 // When a job succeeds under the lock NAME, a lease on NAME.done is acquired and left to expire. That lease is the mark,
 // and the store treats it like any other lease. However, no work runs under a mark, so it isn't shown as held and its
-// expiry doesn't indicate a crash. Its holder field contains the worker's name and the run's start time, as in "cron-2
-// (started 2026-12-17T02:00:04.120Z)".
+// expiry doesn't indicate a crash. Its holder field contains the worker's name and the run's start time, as in
+// "cron-2 (started 2026-12-17T02:00:04.120Z)".
 package mark
 
 import (

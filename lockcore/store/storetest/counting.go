@@ -177,7 +177,7 @@ func testDayCallers(t *testing.T, g *gateways) {
 	}
 }
 
-// testBlock checks that the store saves the counter when a batch of requests is counted in advance or refunded. The
+// testBlock checks that the store saves the counter when a block of requests is counted in advance or refunded. The
 // algorithm itself is covered by ratelimit/testdata/window.json.
 func testBlock(t *testing.T, g *gateways) {
 	const limit = 1_000_000
