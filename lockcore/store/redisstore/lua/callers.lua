@@ -1,8 +1,8 @@
 -- Keeps per-caller counters from using memory that leases need. Runs after memory.lua.
 
--- No counters are created for new callers once Redis uses more than this fraction of maxmemory. The rest is kept for
--- new leases. The audit history is trimmed above 75% to free memory, but counters can't be: they stay until their
--- window ends.
+-- No counters are created for new callers once Redis uses more than this fraction of maxmemory (windows.lua exempts
+-- some per-minute limits). The rest is kept for new leases. The audit history is trimmed above 75% to free memory, but
+-- counters can't be: they stay until their window ends.
 local CALLERS_MEMORY_SHARE = 0.85
 
 local function ask_if_short_of_memory()

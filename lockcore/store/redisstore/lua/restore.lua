@@ -28,8 +28,8 @@ local function granted_again(remembered, found)
     and tonumber(found.fence) > math.max(tonumber(ARGV[1]), tonumber(remembered.fence))
 end
 
--- release frees a lock and normally leaves a tombstone. If memory is short, it just deletes the lease. Replacing the
--- leases that other gateways restored with tombstones could keep Redis full.
+-- release frees a lock and normally leaves a tombstone. If memory is short, it just deletes the lease. Otherwise,
+-- replacing other gateways' leases with tombstones could keep Redis full.
 local function release(found, lease, position)
   local was_held = found and found.expires > 0
   local was_released = found and found.expires == 0
@@ -43,7 +43,7 @@ end
 
 local function restore(found, remembered, position)
   local lock = string.sub(remembered.key, LOCK_START)
-  local is_mark = string.sub(lock, -5) == '.done' -- a job's success record; replacing it is normal, not a conflict
+  local is_mark = string.sub(lock, -5) == '.done' -- a job's success record guards no work, so replacing it isn't a conflict
   if granted_again(remembered, found) and not is_mark then conflicts = conflicts + 1 end
   last = math.max(last, tonumber(remembered.fence))
   local lease = merge(found, remembered)
