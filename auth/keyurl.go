@@ -23,9 +23,9 @@ const (
 // The set is fetched every 15 minutes. Failed fetches are retried with a delay that doubles from one second up to a
 // minute. At most one fetch is in flight.
 //
-// A credential with an unknown key ID or a bad signature triggers an extra fetch. Extra fetches are spaced at least ten
-// seconds apart. If a fetch is in flight, verification of such a credential waits until the fetch finishes or has run
-// for a second. Other credentials never wait.
+// A credential with an unknown key ID or a bad signature triggers an extra fetch. Extra fetches are delayed if
+// necessary to keep them at least ten seconds apart. If a fetch is in flight, verification of such a credential waits
+// until the fetch finishes or has run for a second. Other credentials never wait.
 //
 // An unknown key ID may belong to a new key, so at first it gets a [Refusal] whose Unavailable field is true. The
 // refusal becomes final once a fetch confirms that the key doesn't exist. That fetch must have started after the ID was
