@@ -63,7 +63,9 @@ func (x *exchange) shrink() {
 // the next read fails too, and a body that lacks its final chunk is never mistaken for a complete one.
 func (x *exchange) awaitPart() {
 	b := &x.body
-	isInLargeChunk := b.lastPart == len(transferBuffer{}) // the remainder is read directly into the next transferBuffer
+	// If the last read filled a whole transferBuffer, more of the chunk is probably coming. Skip the wait so that the
+	// rest is read directly into the next transferBuffer.
+	isInLargeChunk := b.lastPart == len(transferBuffer{})
 	if !x.response.chunked || x.reader.Buffered() > 0 || isInLargeChunk {
 		return
 	}

@@ -12,12 +12,12 @@ import (
 	"github.com/project-locks/gateway/internal/audit/requestid"
 )
 
-// Gateways up to 0.11.0 record the load balancer's request ID but don't index it, so finding it takes a scan. Their
-// events share segments with those of newer gateways.
+// Old gateways (0.11.0 and earlier) record the load balancer's request ID without indexing it, so a search for that ID
+// has to scan their events. Old and new gateways write to the same segments.
 //
-// Newer gateways record in the "unindexed" note when an old gateway last wrote. Normally, only segments that began by
-// then are scanned. However, the note misses an old gateway that ran while no newer one was writing. To cover that
-// case, a search also scans the latest events whenever the index finds nothing.
+// To limit the scan, new gateways store a cutoff in the "unindexed" note: the latest time that an old gateway may have
+// written. A search normally scans only segments that began by the cutoff. However, an old gateway goes unnoticed if it
+// runs while no new gateway is writing. A search therefore also scans the latest events if the index has no match.
 const (
 	unindexedNote = "unindexed"
 	indexesIDs    = ":ids" // heartbeat name suffix of gateways that index all IDs

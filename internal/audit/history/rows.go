@@ -80,8 +80,8 @@ func (u *usageSpace) get() usage.SpaceLimits {
 	return space
 }
 
-// set computes the space for usage data from the history's allowed and current sizes. Hourly totals get half as much
-// space as the history.
+// set updates the space limits for usage data. The size argument is the history's size limit, and the used argument is
+// its current size, both in bytes. Hourly totals get half as much as that limit, but at least minHourBytes.
 func (u *usageSpace) set(server FreeSpace, size, used int64) {
 	// The history gives up its space first. Usage data is therefore short of space only if deleting the whole history
 	// would still leave less than smallestSize free.

@@ -51,8 +51,8 @@ func (l *loss) wasTimely(e *audit.Entry) bool {
 	request := l.clocks.timeOf(e)
 	seemsEarlier := request.start.Before(l.expiry()) && request.start.Before(l.clocks.timeOf(l.refusal).start)
 
-	// Even allowing for clock skew, the request must precede either the expiry or the refusal. Otherwise a later retry
-	// could be mistaken for the cause, just because its gateway's clock is behind.
+	// Timestamps alone can mislead: a late retry seems early if its gateway's clock is behind. To avoid blaming such a
+	// retry, also require that the request precede the expiry or the refusal by more than the possible clock skew.
 	isEarlier := seemsEarlier && (!l.mayFollowExpiry(e) || l.clocks.isBefore(e, l.refusal))
 
 	// The store's timestamp for the extension is exact even if that request waited for the lock.

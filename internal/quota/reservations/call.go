@@ -42,7 +42,8 @@ func (c *call) include(total ratelimit.Total, usage Usage) int {
 	return len(c.totals) - 1
 }
 
-// end adds the release of a reservation to the call. It does nothing if the store isn't known to hold the reservation.
+// end records that the call should release the reservation described by e. It skips the release if e.Until is 0, the
+// value used when the store may not hold the reservation.
 func (c *call) end(e ratelimit.End) {
 	if e.Until == 0 {
 		return

@@ -12,7 +12,7 @@ var releases = []string{
 // The first release that stored each kind of data.
 const (
 	FirstWithHistory  = "cb5295e"
-	FirstWithRecords  = "215a077" // wait queues, usage and lists, but not the API key list or usage gaps
+	FirstWithRecords  = "215a077" // wait queues, usage, jobs and gateways; the API key list and usage gaps came later
 	FirstWithDays     = "c53052f" // per-caller daily counters
 	FirstWithRegistry = "73aae419"
 	FirstWithReceipts = "3996f59d"

@@ -236,7 +236,8 @@ func (d *direction) setDeadline(t time.Time) error {
 	d.wanted = t
 	isPostponed := !d.armed.IsZero() && !t.Before(d.armed)
 	if t.IsZero() || isPostponed {
-		return nil // d.rearm applies the change if the socket's current deadline fires
+		// Leave the socket's deadline as it is. If it expires, the rearm method replaces it with d.wanted.
+		return nil
 	}
 
 	d.armed = t

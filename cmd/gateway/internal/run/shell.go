@@ -89,8 +89,9 @@ func isNoOpBuiltIn(command []string) bool {
 	return false
 }
 
-// builtInExample returns an example shell line that starts with the given built-in, like "cd /app && COMMAND". COMMAND
-// is a placeholder, because the calling shell doesn't pass on what the user typed after &&.
+// builtInExample returns an example shell line that starts with the given built-in, like "cd /app && COMMAND". The word
+// "COMMAND" stands in for whatever the user typed after &&. The user's shell splits the line at &&, so this process
+// receives only the first part.
 func builtInExample(command []string) string {
 	if command[0] == "export" { // its values may be secrets
 		return "export ... && COMMAND"
