@@ -23,6 +23,7 @@ type Conn struct {
 	idleSince time.Time // when its last request ended; zero for a new connection
 
 	persistence persistence
+	isUpload    bool // true if the last request's body was streamed
 }
 
 // Host returns the instance's host as written in the URL.
@@ -36,6 +37,7 @@ func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
 //
 // If the upstream has closed the connection or sent data since the last response, Send returns ErrNotQuiet without writing.
 func (c *Conn) Send(request []byte, complete bool, observer socket.SendObserver) (int, error) {
+	c.isUpload = !complete
 	if plain, ok := c.Conn.(sendWaiter); ok && complete {
 		return plain.SendAndWait(request, c.IsKept(), observer)
 	}
@@ -49,6 +51,10 @@ func (c *Conn) Send(request []byte, complete bool, observer socket.SendObserver)
 	}
 	return n, err
 }
+
+// isSafeToReset reports whether the whole request is known to have arrived. An upstream may respond before it reads the
+// body, and a reset would discard the part that is still in transit.
+func (c *Conn) isSafeToReset() bool { return !c.isUpload && !socket.HasUnsent(c.Conn) }
 
 // sendWaiter is implemented by [socket.Conn], which exists only on Linux.
 type sendWaiter interface {
