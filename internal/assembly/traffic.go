@@ -11,7 +11,7 @@ func (g *Gateway) registerTrafficMetrics() {
 		}, func() float64 { return float64(g.records.Traffic.ShutOut()) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "gateway_routes_failing",
-			Help: "Routes that are failing for most of their customers. A problem reported for all routes combined counts as one.",
+			Help: "Routes that are failing for most of their customers. A single problem that covers all routes counts as 1.",
 		}, func() float64 { return float64(g.records.Traffic.FailingRoutes()) }),
 	)
 }

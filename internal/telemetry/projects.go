@@ -31,7 +31,7 @@ var _ prometheus.Collector = (*TopProjects)(nil)
 // lease, so the value is as of the last such request.
 func NewLeases() *TopProjects {
 	desc := prometheus.NewDesc("gateway_project_leases",
-		"Leases that a project held when it last asked this gateway for a new one, by project name or id. Exported only for the projects with the most leases.",
+		"Leases held by a project as of its last request to this gateway for a new lease, by project name or id. Exported only for the projects with the most leases.",
 		[]string{"project"}, nil)
 	return newTopProjects(desc, time.Hour)
 }

@@ -25,7 +25,7 @@ func TestLeases_ShowsProjectsWithMost(t *testing.T) {
 		l.Set(greedy, "billing", 1)
 		l.Set(greedy, "billing", 2)
 		want(1, `
-			# HELP gateway_project_leases Leases that a project held when it last asked this gateway for a new one, by project name or id. Exported only for the projects with the most leases.
+			# HELP gateway_project_leases Leases held by a project as of its last request to this gateway for a new lease, by project name or id. Exported only for the projects with the most leases.
 			# TYPE gateway_project_leases gauge
 			gateway_project_leases{project="billing"} 2
 		`)

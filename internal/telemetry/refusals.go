@@ -48,7 +48,7 @@ type candidate struct {
 func NewRefusals(now func() time.Time) *Refusals {
 	refusals := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "gateway_quota_refusals_total",
-		Help: `Requests refused by a project or route limit. The project "other" combines all but the 20 with the most refusals.`,
+		Help: `Requests refused by a project or route limit. The 20 projects with the most refusals are reported individually, and the rest as "other".`,
 	}, []string{"project"})
 	refusals.WithLabelValues(other)
 	return &Refusals{

@@ -33,9 +33,9 @@ func (s *pgStore) Metrics() prometheus.Collector {
 		}
 
 		to <- metric.Counter("gateway_postgres_blocked_total",
-			"Times a request was deferred because another session held a lock on its project's row.", s.blocks.Load())
+			"Number of times a request was deferred because another session held a lock on its project's row.", s.blocks.Load())
 		to <- metric.Counter("gateway_postgres_timeline_setbacks_total",
-			"Times the primary reverted to an earlier timeline, which causes lost leases.", s.timelineRegressions.Load())
+			"Number of times a former primary became active again on an older timeline. Leases are lost when this happens.", s.timelineRegressions.Load())
 		to <- metric.Gauge("gateway_postgres_connections", "Open connections.", int(decisions.TotalConns()+chores.TotalConns()))
 		to <- metric.Counter("gateway_postgres_connects_total", "Connection attempts.", decisions.NewConnsCount()+chores.NewConnsCount())
 	})

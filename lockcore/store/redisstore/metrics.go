@@ -26,7 +26,7 @@ func (s *Store) Metrics() prometheus.Collector {
 		to <- metric.Counter("gateway_redis_connections_unusable_total", "Broken connections detected.", pool.Unusable)
 
 		r := s.Recoveries()
-		to <- metric.Counter("gateway_redis_recoveries_total", "Times this gateway detected possible data loss in Redis.", r.Count)
+		to <- metric.Counter("gateway_redis_recoveries_total", "Number of times this gateway detected possible data loss in Redis.", r.Count)
 		to <- metric.Counter("gateway_redis_recovery_restored_total", "Leases restored by this gateway.", r.Restored)
 		to <- metric.Counter("gateway_redis_recovery_conflicts_total",
 			"Leases whose lock was granted again before they were restored. The lock may have had two owners.", r.Conflicts)
