@@ -41,3 +41,18 @@ func TestPollLimit_IsHigherForADistantServer(t *testing.T) {
 		t.Errorf("with Redis 80 ms away, the limit is %d, want %d", got, maxPollLimit)
 	}
 }
+
+func TestPollLimit_StartsOverWithANewEpoch(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s := openPaused(t, server.URL(), Single)
+	now := time.Now()
+	s.roundTrip.observe(now, now)
+
+	must(t, server.Client(t).FlushAll(t.Context()).Err())
+	settle(t, s)
+	s.roundTrip.observe(now, now.Add(150*time.Millisecond))
+	if got := s.PollLimit(); got != maxPollLimit {
+		t.Errorf("after a new epoch's first call took 150 ms, the limit is %d, want %d", got, maxPollLimit)
+	}
+}
