@@ -51,7 +51,7 @@ func TestRegistered_CommandsThatReadThePolicySeeTheRegistry(t *testing.T) {
 
 	g.shutDown()
 	s.succeeds("key create --project acme", "acme ("+acme+")")
-	s.succeeds("key create --project acme --id signed-1", "gets 401")
+	s.succeeds("key create --project acme --id signed-1", "this id is revoked")
 	s.succeeds("key create --project globex", "is suspended")
 	s.succeeds("locks free-all --project acme", acme)
 	s.succeeds("check --strict", "can be read; projects in it: 2")

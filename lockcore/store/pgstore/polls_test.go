@@ -6,7 +6,7 @@ import (
 )
 
 func TestPollLimit_GrowsWithDistance(t *testing.T) {
-	for roundTrip, want := range map[time.Duration]int{0: minPollLimit, 20 * time.Millisecond: 378, 80 * time.Millisecond: maxPollLimit} {
+	for roundTrip, want := range map[time.Duration]int{0: minPollLimit, 40 * time.Millisecond: 628, 80 * time.Millisecond: maxPollLimit} {
 		if got := pollLimitAt(roundTrip); got != want {
 			t.Errorf("with a round trip of %v, the limit is %d, want %d", roundTrip, got, want)
 		}
