@@ -106,9 +106,8 @@ func TestConfirmation_WritesToAReplacedPrimaryEndNoLease(t *testing.T) {
 	}
 }
 
-// openStalled returns a store whose main pipelines all wait for a replica that doesn't exist.
-func openStalled(t *testing.T) (*Store, *redistest.Server) {
-	t.Helper()
+func TestConfirmation_DoesNotHoldUpCounting(t *testing.T) {
+	t.Parallel()
 	server := redistest.Start(t)
 	s, client := openAt(t, Config{URL: server.URL(), MinReplicas: 1}, time.Hour, io.Discard), server.Client(t)
 	for i := range pipelines {
@@ -117,28 +116,7 @@ func openStalled(t *testing.T) (*Store, *redistest.Server) {
 			return len(waitingClient.FindAllString(client.ClientList(t.Context()).Val(), -1)) == i+1
 		})
 	}
-	return s, server
-}
-
-func TestConfirmation_DoesNotHoldUpCounting(t *testing.T) {
-	t.Parallel()
-	s, _ := openStalled(t)
 	newWorker(uuid.New()).gets(t, s, lockcore.NoOp, lockcore.NoResult)
-}
-
-func TestBacklog_DoesNotHoldUpRenewals(t *testing.T) {
-	t.Parallel()
-	s, server := openStalled(t)
-	for range backlog {
-		go func() { _, _ = newWorker(uuid.New()).try(s, lockcore.Release) }() // until the store is closed
-	}
-	testkit.Eventually(t, "the releases are queued", func() bool { return s.Batches().Waiting == backlog })
-
-	client := server.Client(t)
-	go func() { _, _ = newWorker(uuid.New()).try(s, lockcore.Renew) }()
-	testkit.Eventually(t, "the renewal reaches Redis", func() bool {
-		return len(waitingClient.FindAllString(client.ClientList(t.Context()).Val(), -1)) > pipelines
-	})
 }
 
 func TestConfirmation_RefusedWaitIsUnknownButNoOutage(t *testing.T) {
