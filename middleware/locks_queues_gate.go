@@ -1,8 +1,11 @@
 package middleware
 
 import (
+	"errors"
 	"slices"
 	"sync"
+
+	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // pollKind is the reason for a poll.
@@ -58,6 +61,21 @@ func (g *pollGate) grant() {
 		if p == nil {
 			return
 		}
+		g.inFlight++
+		close(p.granted)
+	}
+}
+
+// flushIfStuck starts all delayed polls after a store error that leaves the circuit breaker closed, such as a locked
+// PostgreSQL row. They would otherwise fail in waves, and each wave could take the whole store timeout.
+func (g *pollGate) flushIfStuck(err error) {
+	if !errors.Is(err, store.ErrIsolated) || errors.Is(err, store.ErrRecovering) { // a recovering store refuses immediately
+		return
+	}
+
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	for p := g.takeNext(); p != nil; p = g.takeNext() {
 		g.inFlight++
 		close(p.granted)
 	}

@@ -38,7 +38,8 @@ func (q *Queues) beginTry(key ticketKey, pollLimit func() int) *try {
 	return t
 }
 
-func (q *Queues) endTry(t *try) {
+func (q *Queues) endTry(t *try, result error) {
+	t.permit.gate.flushIfStuck(result)
 	t.permit.release()
 
 	q.mu.Lock()
@@ -69,7 +70,7 @@ func (l Locks) tryOnce(c *fiber.Ctx, caller *Caller, charge ratelimit.Charge, co
 		return l.Count(c.Context(), caller, charge, command)
 	}
 
-	defer l.Queues.endTry(t)
+	defer func() { l.Queues.endTry(t, err) }()
 	if t.permit.isGranted() || !mayWait(c.Context()) {
 		return l.Count(c.Context(), caller, charge, command)
 	}
