@@ -37,7 +37,6 @@ func TestCredits_BillEqualsTheTallyOfTheAPI(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	cases := harness.Together(t)
-	defer cases.Wait()
 
 	cases.Run("bolt", func(t *testing.T) { // only one gateway can open the file, and no reply can get lost
 		judgeBills(t, 1, func() (string, *replyCutter) { return harness.BoltURL(t), &replyCutter{} })
@@ -56,13 +55,15 @@ func TestCredits_BillEqualsTheTallyOfTheAPI(t *testing.T) {
 		})
 	})
 
-	cases.Run("a stop with open streams", judgeStop)
-	cases.Run("a stop with a frozen rate limit store", judgeStopWithAFrozenRateLimitStore)
-
 	cases.Run("quotas in a file", judgeQuotasInAFile)
 	cases.Run("quotas in Redis", judgeQuotasInRedis)
 	cases.Run("quotas after a kill", judgeQuotasAfterAKill)
 	cases.Run("quotas in a rate limit store", judgeQuotasInARateLimitStore)
+	cases.Wait()
+
+	// A stopping gateway has only seconds to audit its streams, so these don't compete with the other cases for CPU time.
+	t.Run("a stop with open streams", judgeStop)
+	t.Run("a stop with a frozen rate limit store", judgeStopWithAFrozenRateLimitStore)
 }
 
 func judgeBills(t *testing.T, gateways int, newStore func() (string, *replyCutter)) {
