@@ -2,6 +2,7 @@ package middleware
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"sync"
 
@@ -50,13 +51,13 @@ func (g *pollGate) request(kind pollKind, limit int) *pollPermit {
 	defer g.mu.Unlock()
 	g.limit = limit
 	g.delayed[kind] = append(g.delayed[kind], p)
-	g.grant()
+	g.grantUpTo(g.limit)
 	return p
 }
 
-// grant starts as many delayed polls as the limit allows.
-func (g *pollGate) grant() {
-	for g.inFlight < g.limit {
+// grantUpTo starts as many delayed polls as the given limit allows.
+func (g *pollGate) grantUpTo(limit int) {
+	for g.inFlight < limit {
 		p := g.takeNext()
 		if p == nil {
 			return
@@ -75,10 +76,7 @@ func (g *pollGate) flushIfStuck(err error) {
 
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for p := g.takeNext(); p != nil; p = g.takeNext() {
-		g.inFlight++
-		close(p.granted)
-	}
+	g.grantUpTo(math.MaxInt)
 }
 
 // takeNext removes and returns the next delayed poll in round-robin order, or nil if there is none.
@@ -111,7 +109,7 @@ func (p *pollPermit) release() {
 
 	if p.isGranted() {
 		g.inFlight--
-		g.grant()
+		g.grantUpTo(g.limit)
 		return
 	}
 	i := slices.Index(g.delayed[p.kind], p)
