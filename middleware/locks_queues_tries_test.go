@@ -80,9 +80,7 @@ func TestTries_AreCheckedAgainAfterADelay(t *testing.T) {
 func TestLocks_WorkWithoutQueues(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		w.locks.Queues = nil
-		w.app = NewApp(Observer{Requests: w.requests}, nil)
-		w.locks.AddRoutes(w.app)
-		w.app.Handler()
+		w.rebuildApp()
 
 		for i := range 2 {
 			owner := uuid.New()
