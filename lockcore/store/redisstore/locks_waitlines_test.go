@@ -1,6 +1,8 @@
 package redisstore
 
 import (
+	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/internal/waitline"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
@@ -77,6 +80,82 @@ func TestLine_NeverHindersARelease(t *testing.T) {
 	holder.rival().polls(t, s, lockcore.LockHeld)
 	if holder.releases(t, s) != 1 {
 		t.Error("a full server keeps no line")
+	}
+}
+
+// The append-only file shows how much a script wrote. Rewriting a long queue for each release would stall Redis.
+func TestLine_GivingUpRewritesOnlyOnePlace(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s, client := openStill(t, server.URL(), Single, timeout), server.Client(t)
+	logSize := func() int64 {
+		size, err := strconv.ParseInt(client.InfoMap(t.Context(), "persistence").Item("Persistence", "aof_current_size"), 10, 64)
+		must(t, err)
+		return size
+	}
+
+	holder := newWorker(uuid.New()).acquires(t, s)
+	waiters := make([]*worker, 100)
+	for i := range waiters {
+		waiters[i] = holder.rival()
+		waiters[i].polls(t, s, lockcore.LockHeld)
+	}
+
+	queueSize := client.StrLen(t.Context(), holder.lineKey()).Val()
+	for _, i := range []int{0, 50, 99} {
+		call := waiters[i].call(lockcore.Release)
+		call.Command.Waiter = waiters[i].poll().Command.Waiter
+		before := logSize()
+		_, err := s.Decide(t.Context(), call.Charge, call.Command)
+		must(t, err)
+		if written := logSize() - before; written > queueSize/2 {
+			t.Errorf("waiter %d's release wrote %d bytes, want far less than the queue's %d", i, written, queueSize)
+		}
+	}
+
+	if got := holder.rival().polls(t, s, lockcore.LockHeld).Position; got != 98 {
+		t.Errorf("after 3 of 100 waiters gave up, a new one has position %d, want 98", got)
+	}
+}
+
+// The random histories in storetest have too few waiters to overflow a queue.
+func TestLine_OverflowsAsInGo(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no")
+	s, client := openStill(t, server.URL(), Single, timeout), server.Client(t)
+	holder := newWorker(uuid.New())
+
+	var model waitline.Records
+	model.Leases = make([]lockcore.Lease, 1)
+	run := func(step int, call *store.Call) {
+		got, err := s.Decide(t.Context(), call.Charge, call.Command)
+		must(t, err)
+		want := waitline.Serve(model, call.Charge, call.Command, storetest.T)
+		model.Line, model.Leases = want.Line, want.Leases
+		if record := client.Get(t.Context(), holder.lineKey()).Val(); got.Turn != want.Decision.Turn || record != want.Line {
+			t.Fatalf("step %d, %+v:\n got %+v %x\nwant %+v %x", step, call.Command, got.Turn, record, want.Decision.Turn, want.Line)
+		}
+	}
+	run(0, holder.call(lockcore.Acquire))
+
+	waiters := make([]*worker, 600)
+	for i := range waiters {
+		waiters[i] = holder.rival()
+	}
+	random := rand.New(rand.NewPCG(1, 2))
+	for step := 1; step <= 1500; step++ {
+		call := waiters[random.IntN(len(waiters))].poll()
+		switch command := &call.Command; random.IntN(8) {
+		case 0: // give up
+			command.Op, command.Poll = lockcore.Release, lockcore.Poll{}
+		case 1: // disconnect
+			command.Op, command.Owner = lockcore.Release, uuid.Nil
+		case 2: // time out
+			command.Poll.Left = 0
+		case 3, 4: // return with an earlier ticket
+			command.Poll.Ticket = storetest.T.UnixMicro() + random.Int64N(300)
+		}
+		run(step, call)
 	}
 }
 

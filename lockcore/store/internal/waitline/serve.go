@@ -357,9 +357,12 @@ func (v *visit) settle(chosen int) {
 		v.reserveFreeLocks()
 	}
 
+	if waits { // other requests never add a place
+		v.line.trim(v.ms)
+	}
+
 	// The queue changes only if the caller is a waiter or a waiter has to be notified.
 	if waits || len(v.Notices) > 0 {
-		v.line.trim(v.ms)
 		v.Line = v.line.encode()
 		v.LineEnd = time.UnixMilli(v.line.end()).UTC()
 	}
