@@ -113,6 +113,9 @@ func TestLine_GivingUpRewritesOnlyOnePlace(t *testing.T) {
 		}
 	}
 
+	if ttl := client.TTL(t.Context(), holder.lineKey()).Val(); ttl <= 0 {
+		t.Errorf("after the releases, the queue's TTL is %v, want it to expire", ttl)
+	}
 	if got := holder.rival().polls(t, s, lockcore.LockHeld).Position; got != 98 {
 		t.Errorf("after 3 of 100 waiters gave up, a new one has position %d, want 98", got)
 	}
