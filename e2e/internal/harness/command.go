@@ -82,7 +82,7 @@ func (r Result) WantError(t *testing.T, words ...string) {
 // started and returns the output.
 func RunShell(t *testing.T, script string, environ ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 3*MaxWait)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*MaxWait)
 	defer cancel()
 
 	// Capture the output in a file. Background processes would hold a pipe open, and Wait would block.

@@ -68,10 +68,11 @@ func (s Suite) buildAndRun(m *testing.M) error {
 }
 
 // setParallel multiplies the -parallel limit by share. If the flag isn't set, it starts from a limit of several tests
-// per CPU, because the tests mostly wait for timeouts and for leases to expire.
+// per CPU, because the tests mostly wait for timeouts and for leases to expire. The minimum saturates two CPUs.
+// Raising it wouldn't shorten make test-all, and would bring every test closer to its deadlines.
 func setParallel(share Share) {
 	const name = "test.parallel"
-	total := max(32, 6*runtime.GOMAXPROCS(0))
+	total := max(20, 6*runtime.GOMAXPROCS(0))
 	flag.Visit(func(f *flag.Flag) {
 		if f.Name == name {
 			total, _ = strconv.Atoi(f.Value.String()) // it's an integer flag
