@@ -21,7 +21,9 @@ type scope struct {
 	days     columns // project, caller
 	windows  columns // project, seconds, id
 
-	hasWindow map[windowID]bool // set of the rows in the windows field, used to skip duplicates
+	// These sets are used to skip duplicates.
+	hasLine   map[store.LockID]bool
+	hasWindow map[windowID]bool
 }
 
 func (s *scope) addProject(id uuid.UUID) {
@@ -40,7 +42,7 @@ func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 		}
 	}
 	if name := waitline.Name(command); name != "" {
-		s.lines.add(charge.Project, name)
+		s.addLine(store.LockID{Project: charge.Project, Key: name})
 	}
 
 	if charge.CallerLimit != ratelimit.Unlimited {
