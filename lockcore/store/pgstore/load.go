@@ -37,8 +37,8 @@ const selectProjects = withClock + `SELECT now, clock_timestamp() - transaction_
 // load queues the statements that read the clock, the projects, and the scope's leases, wait queues and counters.
 func (r *records) load(b *pgx.Batch, projects array, wanted scope, fixedNow *time.Time) {
 	r.loadProjects(b, projects, fixedNow)
-	r.loadLeases(b, wanted.locks)
-	loadLines(b, wanted.lines, r.lines)
+	r.loadLeases(b, wanted.locks.rows)
+	loadLines(b, wanted.lines.rows, r.lines)
 	r.loadCallers(b, wanted.callers)
 	r.loadDays(b, wanted.days)
 	r.loadWindows(b, wanted.windows)

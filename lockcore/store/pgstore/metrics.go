@@ -9,7 +9,7 @@ import (
 
 // Batches returns batch statistics summed over all lanes.
 func (s *pgStore) Batches() (all store.BatchStats) {
-	for _, lane := range []*store.Batcher{s.fast, s.crowds, s.slow, s.turns} {
+	for _, lane := range []*store.Batcher{s.fast, s.slow, s.turns} {
 		stats := lane.Stats()
 		all.Batches += stats.Batches
 		all.Calls += stats.Calls

@@ -147,8 +147,6 @@ func TestStore(t *testing.T) {
 		"leases are counted when the clock goes back":  testClockGoesBack,
 		"old lines are purged":                         testOldLinesArePurged,
 		"a line never hinders a release":               testLineNeverHindersARelease,
-		"a crowd doesn't delay other projects":         testCrowdDoesntDelayOtherProjects,
-		"the crowd lane is only for nearby crowds":     testCrowdLaneIsOnlyForNearbyCrowds,
 		"expired rows are purged":                      testPurge,
 		"plans for empty tables also suit large ones":  testPlans,
 		"a newer schema is refused":                    testNewerSchema,

@@ -15,15 +15,33 @@ import (
 // scope identifies the records that a transaction reads.
 type scope struct {
 	projects map[uuid.UUID]bool
-	locks    columns // project, key
-	lines    columns // project, name
+	locks    lockSet
+	lines    lockSet
 	callers  columns // project, caller
 	days     columns // project, caller
 	windows  columns // project, seconds, id
 
-	// These sets are used to skip duplicates.
-	hasLine   map[store.LockID]bool
-	hasWindow map[windowID]bool
+	hasWindow map[windowID]bool // set of the rows in the windows field, used to skip duplicates
+}
+
+// lockSet lists leases or wait queues without duplicates. A batch can contain hundreds of polls for the same queue and
+// slots. Reading those records once per poll would keep the batch's projects locked long enough to block other gateways.
+type lockSet struct {
+	rows columns // project, key or queue name
+	has  map[store.LockID]bool
+}
+
+func (s *lockSet) add(project uuid.UUID, key string) {
+	id := store.LockID{Project: project, Key: key}
+	if s.has[id] {
+		return
+	}
+
+	if s.has == nil {
+		s.has = map[store.LockID]bool{}
+	}
+	s.has[id] = true
+	s.rows.add(project, key)
 }
 
 func (s *scope) addProject(id uuid.UUID) {
@@ -42,7 +60,7 @@ func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 		}
 	}
 	if name := waitline.Name(command); name != "" {
-		s.addLine(store.LockID{Project: charge.Project, Key: name})
+		s.lines.add(charge.Project, name)
 	}
 
 	if charge.CallerLimit != ratelimit.Unlimited {

@@ -15,7 +15,10 @@ import (
 func (g gateway) queue(project uuid.UUID, key string) {
 	g.t.Helper()
 	g.want(lockcore.Granted, project, acquire(key, me))
-	g.want(lockcore.LockHeld, project, pollAmong(key, 0))
+	poll := acquire(key, other)
+	poll.Waiter = "0123456789abcdef"
+	poll.Poll = lockcore.Poll{Gateway: 1, Left: 55 * time.Second}
+	g.want(lockcore.LockHeld, project, poll)
 }
 
 func testLineNeverHindersARelease(t *testing.T, db pgtest.Database) {
