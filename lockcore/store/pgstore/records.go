@@ -79,7 +79,8 @@ type records struct {
 	projects map[uuid.UUID]*project      // the projects that the transaction has locked
 	skipped  map[uuid.UUID]transactionID // the skipped projects, each with the transaction blocking it
 	leases   table[store.LockID, lease]
-	lines    table[store.LockID, lineRow]
+	lines    map[store.LockID]string          // wait queues as they were read
+	queues   map[store.LockID]*waitline.Queue // wait queues that requests have used
 	callers  table[callerID, ratelimit.Window]
 	days     table[callerID, dayRow]
 	windows  table[windowID, windowRow]
@@ -105,7 +106,8 @@ func newRecords() *records {
 	return &records{
 		projects: map[uuid.UUID]*project{},
 		leases:   table[store.LockID, lease]{},
-		lines:    table[store.LockID, lineRow]{},
+		lines:    map[store.LockID]string{},
+		queues:   map[store.LockID]*waitline.Queue{},
 		callers:  table[callerID, ratelimit.Window]{},
 		days:     table[callerID, dayRow]{},
 		windows:  table[windowID, windowRow]{},
@@ -123,11 +125,9 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 
 	// Collect the records that the command reads.
 	keys := waitline.Keys(command)
-	lineID := store.LockID{Project: charge.Project, Key: waitline.Name(command)}
 	caller := callerID{charge.Project, charge.Caller}
 	before := waitline.Records{
 		Leases:           make([]lockcore.Lease, len(keys)),
-		Line:             r.lines.get(lineID).record,
 		LastFencingToken: p.lastFencingToken,
 		Held:             p.leases,
 		Quota:            ratelimit.Windows{Project: p.windows[charge.Counter], Caller: r.callers.get(caller)},
@@ -138,15 +138,18 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	if charge.Limits.Len() > 0 {
 		before.Quota.Counts, before.Quota.Space = r.countsOf(&charge)
 	}
-	if skipsLines && command.Poll.Gateway == 0 {
-		before.Line = ""
-	}
 	for i, key := range keys {
 		before.Leases[i] = r.leases.get(store.LockID{Project: charge.Project, Key: key}).Lease
 	}
 
+	queue := waitline.NewQueue("")
+	hidesQueue := skipsLines && command.Poll.Gateway == 0
+	if name := waitline.Name(command); name != "" && !hidesQueue {
+		queue = r.queueOf(store.LockID{Project: charge.Project, Key: name})
+	}
+
 	// Make the decision and record its changes for later requests and the commit.
-	o := waitline.Serve(before, charge, command, r.now)
+	o := queue.Serve(before, charge, command, r.now)
 	p.lastFencingToken = o.LastFencingToken
 	p.windows[charge.Counter] = o.Quota.Project
 	r.callers.set(caller, o.Quota.Caller)
@@ -156,9 +159,6 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	}
 	if o.Quota.Counts != before.Quota.Counts {
 		r.setCounts(&charge, o.Quota.Counts)
-	}
-	if o.Line != before.Line {
-		r.lines.set(lineID, lineRow{o.Line, o.LineEnd})
 	}
 	for i, key := range keys {
 		r.updateLease(store.LockID{Project: charge.Project, Key: key}, o.Leases[i], command, o.Decision.Lease)

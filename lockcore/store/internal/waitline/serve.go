@@ -3,7 +3,6 @@ package waitline
 import (
 	_ "embed"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -95,14 +94,22 @@ func Waiters(record, key string, now time.Time) (all []store.Waiter) {
 // Serve is like store.Apply, but for stores with wait queues. It chooses the lock to act on, runs the quota and lease
 // logic, then updates the queue and reserves free locks for waiters.
 func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) Outcome {
+	q := NewQueue(before.Line)
+	o := q.Serve(before, charge, command, now)
+	o.Line, o.LineEnd = q.Record()
+	return o
+}
+
+// Serve is like the [Serve] function, but reads and updates q instead of the Line and LineEnd fields.
+func (q *Queue) Serve(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) Outcome {
 	v := visit{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}
 	v.Records = before
 	v.Leases = slices.Clone(before.Leases)
 	if command.Job.Marked {
 		v.Leases = v.Leases[:1] // the job's mark isn't a lock, so keep it from being offered to a waiter
 	}
-	if !v.leavesLineAlone() {
-		v.line = open(before.Line, v.ms)
+	if !v.leavesLineAlone(q) {
+		v.line = q.edit(v.ms)
 	}
 
 	chosen, state, step := v.choose()
@@ -125,13 +132,13 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 	v.Decision = d
 
 	if !command.Job.Marked {
-		v.settle(chosen)
+		v.settle(chosen, q)
 		return v.Outcome
 	}
 
 	// v.settle offers every free entry in v.Leases to the waiters, so append the job's mark only afterward.
 	jobMark := v.stepMark(before.Leases[1])
-	v.settle(chosen)
+	v.settle(chosen, q)
 	v.Leases = append(v.Leases, jobMark)
 	return v.Outcome
 }
@@ -164,12 +171,12 @@ func (v *visit) leaves() bool { return v.command.Poll.Gateway != 0 && v.command.
 
 // leavesLineAlone reports whether the command is a release that neither frees a lock nor ends a wait, so that the queue
 // needn't be decoded. When a crowd gives up, that's true of every waiter without a place.
-func (v *visit) leavesLineAlone() bool {
+func (v *visit) leavesLineAlone(q *Queue) bool {
 	if v.command.Op != lockcore.Release || v.leaves() {
 		return false
 	}
 	isHeldByOther := !isFree(v.Leases[0], v.now) && v.Leases[0].Owner != v.command.Owner
-	return isHeldByOther && !strings.Contains(v.Line, v.command.Waiter)
+	return isHeldByOther && !q.mayContain(v.command.Waiter)
 }
 
 // choose returns the index of the lock to act on, along with the state and command to pass to lockcore.Step.
@@ -338,7 +345,7 @@ func (v *visit) leave() {
 }
 
 // settle updates the queue after Step has run on the chosen lock.
-func (v *visit) settle(chosen int) {
+func (v *visit) settle(chosen int, q *Queue) {
 	result := &v.Decision.Lease
 	refused := result.Verdict == lockcore.LockHeld
 	hasPlace := v.own >= 0
@@ -363,8 +370,7 @@ func (v *visit) settle(chosen int) {
 
 	// The queue changes only if the caller is a waiter or a waiter has to be notified.
 	if waits || len(v.Notices) > 0 {
-		v.Line = v.line.encode()
-		v.LineEnd = time.UnixMilli(v.line.end()).UTC()
+		q.save(v.line)
 	}
 
 	v.describe(chosen)

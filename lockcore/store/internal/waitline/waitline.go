@@ -66,7 +66,12 @@ func (p *place) makeAbsent(ms int64) { p.until = min(p.until, ms) }
 // open decodes a record, dropping stale gateways and places.
 func open(record string, ms int64) line {
 	l := decode(record)
+	l.prune(ms)
+	return l
+}
 
+// prune drops stale gateways and places.
+func (l *line) prune(ms int64) {
 	l.gateways = slices.DeleteFunc(l.gateways, func(g gateway) bool {
 		isDead := ms >= g.seen+silence
 		clockWentBack := g.seen >= ms+silence
@@ -79,7 +84,6 @@ func open(record string, ms int64) line {
 	})
 
 	l.overflowed = l.overflowed && len(l.places) > 0
-	return l
 }
 
 // end returns the time at which the last place in the queue expires.
