@@ -27,8 +27,8 @@ type scope struct {
 // lockSet lists leases or wait queues without duplicates. A batch can contain hundreds of polls for the same queue and
 // slots. Reading those records once per poll would keep the batch's projects locked long enough to block other gateways.
 type lockSet struct {
-	rows columns // project, key or queue name
-	has  map[store.LockID]bool
+	rows columns               // project, key or queue name
+	has  map[store.LockID]bool // the entries in rows
 }
 
 func (s *lockSet) add(project uuid.UUID, key string) {

@@ -17,7 +17,8 @@ type Queue struct {
 // NewQueue returns the queue for a stored record, which is "" if there is none.
 func NewQueue(record string) *Queue { return &Queue{stored: record} }
 
-// Record returns the encoded queue, or "" if it's empty. The expiry time is set only if a command changed the queue.
+// Record returns the encoded queue, or "" if it's empty. The expiry time is meaningful only if the record is neither
+// empty nor the one passed to NewQueue.
 func (q *Queue) Record() (record string, expiresAt time.Time) {
 	if !q.isChanged {
 		return q.stored, time.Time{}
@@ -25,8 +26,8 @@ func (q *Queue) Record() (record string, expiresAt time.Time) {
 	return q.current.encode(), time.UnixMilli(q.current.end()).UTC()
 }
 
-// edit returns a copy of the queue without its stale entries. Commands work on a copy because their changes must be
-// discarded if the quota refuses them. The copy is valid until the next call, unless it's passed to save.
+// edit returns a copy of the queue without its stale entries. Commands work on a copy because their changes may be
+// discarded, for example if the quota refuses them. Unless it's passed to save, the next call to edit overwrites it.
 func (q *Queue) edit(ms int64) line {
 	if !q.isChanged {
 		return open(q.stored, ms)

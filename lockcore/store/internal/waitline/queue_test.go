@@ -28,6 +28,11 @@ func randomCommand(random *rand.Rand, workers int) lockcore.Command {
 	case 2: // the waiter leaves the queue
 		c.Op = lockcore.Release
 		c.Poll = poll
+	case 3: // a repeat poll, which rejoins at the front if the waiter has lost its place
+		c.Poll = poll
+		c.Poll.Ticket = 1 + random.Int64N(1000)
+		c.Poll.Left = 30 * time.Second
+		c.Poll.Oldest = random.IntN(10) == 0
 	default:
 		c.Poll = poll
 		c.Poll.Left = time.Duration(random.IntN(4)) * 10 * time.Second

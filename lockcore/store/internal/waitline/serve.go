@@ -100,7 +100,7 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 	return o
 }
 
-// Serve is like the [Serve] function, but reads and updates q instead of the Line and LineEnd fields.
+// Serve is like the [Serve] function, but uses q instead of before.Line. Call [Queue.Record] to get the updated queue.
 func (q *Queue) Serve(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) Outcome {
 	v := visit{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}
 	v.Records = before
