@@ -14,7 +14,7 @@ type Queue struct {
 	spare     line // memory to reuse for the next command's copy
 }
 
-// NewQueue returns the queue for a stored record, which is "" if there is none.
+// NewQueue creates a Queue from a stored record. Pass "" for an empty queue.
 func NewQueue(record string) *Queue { return &Queue{stored: record} }
 
 // Record returns the encoded queue, or "" if it's empty. The expiry time is meaningful only if the record is neither
@@ -47,7 +47,8 @@ func (q *Queue) save(edited line) {
 	if len(edited.places) == 0 {
 		edited = line{} // an empty queue has no record, so it keeps no heartbeats either
 	}
-	q.current, q.spare = edited, q.current
+	q.spare = q.current
+	q.current = edited
 	q.isChanged = true
 }
 
