@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -41,8 +42,8 @@ func judgeQuotasAfterAKill(t *testing.T) {
 func judgeQuotasInARateLimitStore(t *testing.T) {
 	primary := redistest.Start(t, "--appendonly", "no", "--repl-diskless-sync-delay", "0")
 	replica := redistest.Start(t, "--appendonly", "no", "--replicaof", strings.Replace(primary.Addr, ":", " ", 1)).Client(t)
-	endpoint := redistest.StartProxy(t, primary.Addr)
-	f := openFreeTier(t, 2, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_RATE_LIMIT_STORE": endpoint.URL()})
+	endpoint := relay.NewName(t, primary.Addr)
+	f := openFreeTier(t, 2, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_RATE_LIMIT_STORE": "redis://" + endpoint.Addr})
 	f.addGuard()
 
 	empty := func() {

@@ -346,7 +346,10 @@ func (w *workshop) judge(c *jobCustomer) {
 
 // useUp lets the customers spend what is left, in parallel at all gateways. Each has to get all of it, and after a fault,
 // at most the cheap requests of a healingTime more: usage that was lost or late is granted again.
+//
+// A gateway that has suspended its totals enforces quotas on its own, so each gateway may then admit a whole quota.
 func (w *workshop) useUp() {
+	began := time.Now()
 	before := make([]int64, len(w.customers))
 	var all sync.WaitGroup
 	for i, c := range w.customers {
@@ -368,9 +371,16 @@ func (w *workshop) useUp() {
 	if w.killed != nil { // its last usage can include a costly request
 		allowed += costlyPrice
 	}
+
+	suspensions := slices.DeleteFunc(suspensionsOf(w.gateways), func(s timeSpan) bool { return s.until.Before(began) })
 	for i, c := range w.customers {
-		w.t.Logf("a quota of %d: the API has billed %d in the end", c.quota, c.billed)
-		if most := max(before[i], c.quota) + allowed; c.billed < c.quota || c.billed > most {
+		most := max(before[i], c.quota) + allowed
+		if len(suspensions) > 0 {
+			most = c.quota * int64(len(w.gateways))
+		}
+
+		w.t.Logf("a quota of %d: the API has billed %d in the end; suspensions: %v", c.quota, c.billed, suspensions)
+		if c.billed < c.quota || c.billed > most {
 			w.t.Errorf("the API has billed %d credits of a quota of %d, want all of it, and at most %d", c.billed, c.quota, most)
 		}
 	}
