@@ -41,7 +41,11 @@ type round struct {
 }
 
 func newRound(t *testing.T, d *deployment, random *rand.Rand) *round {
-	r := &round{deployment: d, t: t, random: random, start: time.Now(), witness: newWitness(t, d)}
+	// Round(0) strips the monotonic reading, so requests are timed by the wall clock, like the store's expiry times.
+	// The two clocks drift apart while a virtual machine corrects its time.
+	start := time.Now().Round(0)
+
+	r := &round{deployment: d, t: t, random: random, start: start, witness: newWitness(t, d)}
 	r.http = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 100}, Timeout: 20 * time.Second}
 	r.credentials = [2]string{r.mint(mainProject), r.mint(otherProject)}
 	return r
