@@ -16,7 +16,7 @@ import (
 )
 
 // previousRelease is the commit of the previous release, which must be able to share a store with this version.
-const previousRelease = "ea9607cc"
+const previousRelease = "e8b45e3d"
 
 var binary string // set by Suite.Run
 
