@@ -25,7 +25,7 @@ func encodingWarnings(encoding, texts, move string) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("the database's encoding is %s, so a dump and restore can garble %s: "+
-		"create a database with ENCODING 'UTF8', and move there with %s", encoding, texts, move)}
+		"create a database with ENCODING 'UTF8', stop all gateways, and move there with %s", encoding, texts, move)}
 }
 
 // UsageRisks implements history.RiskReporter.

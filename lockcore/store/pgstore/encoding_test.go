@@ -24,8 +24,9 @@ func TestEncoding_GetsAWarningUnlessUTF8(t *testing.T) {
 		must(t, tables.Close())
 
 		for part, warnings := range map[string][]string{"the registry": loaded.Warnings(), "usage": risks} {
-			if len(warnings) != want || strings.Count(strings.Join(warnings, ""), "is "+encoding) != want {
-				t.Errorf("in %s, the warnings about %s are %q; want %d that name the encoding", encoding, part, warnings, want)
+			text := strings.Join(warnings, "")
+			if len(warnings) != want || strings.Count(text, "is "+encoding) != want || strings.Count(text, "stop all gateways") != want {
+				t.Errorf("in %s, the warnings about %s are %q; want %d that name the encoding and say to stop the gateways", encoding, part, warnings, want)
 			}
 		}
 	}

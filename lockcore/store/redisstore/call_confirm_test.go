@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,8 +32,9 @@ func wantUnconfirmed(t *testing.T, s *Store, call *store.Call, primary *redistes
 		}
 		return len(result) == 1
 	})
-	if err := <-result; !errors.Is(err, errUnconfirmed) {
-		t.Fatalf("%v: %v, want %q", call.Command.Op, err, errUnconfirmed)
+	const advice = "if another server was promoted, connect to that one"
+	if err := <-result; !errors.Is(err, errUnconfirmed) || !strings.Contains(err.Error(), advice) {
+		t.Fatalf("%v: %v, want %q and the advice %q", call.Command.Op, err, errUnconfirmed, advice)
 	}
 }
 
@@ -94,6 +96,7 @@ func TestConfirmation_WritesToAReplacedPrimaryEndNoLease(t *testing.T) {
 	}
 	testkit.Eventually(t, "the gateway remembers its own lease and both shortened ones", func() bool { return stale.Recoveries().Remembered >= 3 })
 
+	// Follow the advice in the error.
 	address.Stop()
 	address.MoveTo(promoted.Addr)
 	address.Resume(t)

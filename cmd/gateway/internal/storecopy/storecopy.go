@@ -62,11 +62,11 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 	}
 	if found := outdated(source, target); len(found) > 0 {
 		fmt.Fprintf(progress, "warning: the target has granted newer leases than the source. "+
-			"If you have already migrated, this copy brings back released locks; free them again:%s\n", list(found))
+			"If you have already migrated, this copy may bring back released locks; free only those whose holders have stopped:%s\n", list(found))
 	}
 	if found := onlyInTarget(source, target); len(found) > 0 {
 		fmt.Fprintf(progress, "warning: the target keeps leases that the source doesn't have. "+
-			"If it was in use before, their holders may have released them since; if so, free them:%s\n", list(found))
+			"If it was in use before, their holders may have released them since; free only those whose holders have stopped:%s\n", list(found))
 	}
 	if source.standby {
 		fmt.Fprintln(progress, "warning: the source is a standby or replica, which may be missing the latest leases; copy from its primary if you can")

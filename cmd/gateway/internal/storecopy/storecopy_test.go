@@ -145,6 +145,12 @@ func TestCopy_WarnsIfTheTargetIsNewer(t *testing.T) {
 	if err != nil || !strings.Contains(progress.String(), `lock "old"`) || len(to.content().Leases) != 2 {
 		t.Errorf("error %v with %q, want both leases and a warning", err, &progress)
 	}
+
+	// The copy can't tell whether a listed lock is still held.
+	const advice = "free only those whose holders have stopped"
+	if got := strings.Count(progress.String(), advice); got != 2 {
+		t.Errorf("copying: got %q, want %q for the source's lock and for the target's", &progress, advice)
+	}
 }
 
 func TestCopy_WarnsOfAnUnusedSource(t *testing.T) {
