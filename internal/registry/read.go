@@ -14,11 +14,15 @@ const (
 
 	// changesPerRead keeps each read within Config.Timeout, even after a large import or a long outage.
 	changesPerRead = 1000
+
+	// blockBeforeRestart is the advice for a gateway whose memory holds the only copy of its registry.
+	blockBeforeRestart = "restart the gateway only after the policy file blocks revoked keys and suspended and removed projects " +
+		"(see docs/registry.md#if-the-registry-is-lost)"
 )
 
 var (
 	errRestored = errors.New("the last change is missing or different")
-	errEmpty    = errors.New("its table is empty, as it is during a restore; if it's meant to be empty, restart the gateway")
+	errEmpty    = errors.New("its table is empty, as it is during a restore; if it's meant to be empty, " + blockBeforeRestart)
 )
 
 // read brings the state up to date. Only one goroutine may call it. No other goroutine modifies the state, so this one

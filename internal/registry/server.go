@@ -15,7 +15,7 @@ import (
 const probeInterval = 5 * time.Second
 
 var errOtherRegistry = errors.New("its database now has another registry, whose first change differs; " +
-	"correct the database or GATEWAY_REGISTRY, or restart the gateway if it's meant to use that registry")
+	"correct the database or GATEWAY_REGISTRY; to use that registry instead, " + blockBeforeRestart)
 
 // positions returns the changes that a query selects, as a set.
 func (r *Registry) positions(ctx context.Context, q changes.Query) (map[changes.Position]bool, error) {

@@ -33,7 +33,7 @@ projects:
 	environ := map[string]string{"GATEWAY_REGISTRY": "bolt://" + path, "GATEWAY_REGISTRY_MANAGERS": manager.String()}
 
 	for _, want := range [][]string{
-		{"(projects: 2, revocations: 2)", manager.String() + " in the file: it's a manager", staff.String() + " in the file: a route", "remove the registered projects from the file"},
+		{"(projects: 2, revocations: 2)", manager.String() + " in the file: it's a manager", staff.String() + " in the file: a route", "remove the imported projects from the file"},
 		{"(projects: 0, revocations: 0)", "already registered: 2"},
 	} {
 		got, ok := runRegistryCommand(t, environ, "import", whole)

@@ -115,7 +115,7 @@ func TestRegistry_DuringRestore(t *testing.T) {
 	server.Exec(t, `ALTER TABLE gateway_registry.changes DROP CONSTRAINT changes_pkey;
 		ALTER TABLE gateway_registry.migrations DROP CONSTRAINT migrations_pkey; DELETE FROM gateway_registry.migrations`)
 	wantRegistryError(t, <-appendLater(t.Context(), first, changes.Position{}, 1), changes.ErrNotApplied, "its restore")
-	wantRegistryError(t, readAll(t, first), errRestoring, "")
+	wantRegistryError(t, readAll(t, first), errRestoring, "repeat the later changes")
 	if readAll(t, registryAt(t, server.URL())) == nil {
 		t.Error("a gateway that starts during a restore sees an empty registry")
 	}

@@ -208,7 +208,8 @@ func (p *planner) checkLimits(mistakes *Mistakes) {
 		adopted[s.projectID]++
 		switch {
 		case live[s.projectID] == registry.MaxLiveKeys+1:
-			mistakes.add(s.line, fmt.Errorf("starting at this row, the project would have more than %d live keys; move the rest to other projects", registry.MaxLiveKeys))
+			mistakes.add(s.line, fmt.Errorf("starting at this row, the project would have more than %d live keys; "+
+				"move the rest to other projects, which have separate locks, quotas and bills", registry.MaxLiveKeys))
 		case adopted[s.projectID] == registry.MaxAdoptedKeys+1:
 			mistakes.add(s.line, fmt.Errorf("starting at this row, the project would have adopted more than %d keys; issue new keys instead", registry.MaxAdoptedKeys))
 		}
