@@ -45,7 +45,7 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 	switch {
 	case !isByHook:
 		browser.AllowOrigin(c)
-		writeProblem(c, problem(err))
+		writeProblem(c, forwardingProblem(RecordOf(c), err))
 		return
 	case byHook.IsWritten: // the proxy already set the status and headers
 		c.Response.SetBodyRaw(byHook.Body)
