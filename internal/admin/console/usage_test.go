@@ -64,6 +64,7 @@ func TestProject_ShowsUsageAndTheLimitThatWasHit(t *testing.T) {
 	f.use(busy.Start, ada, usage.Admitted, 0, 900)
 	f.use(busy.Start, usage.Caller{Kind: "key", ID: "cron"}, usage.LockPermitted, 0, 1000) // has a quota of its own
 	f.use(busy.Start, bob, usage.Refused, usage.PerMinute, 7)
+	f.log(audit.Event{RequestID: uuid.NewString(), Time: busy.Start, Operation: audit.Forward, Status: 429, Limit: "requests_per_minute"})
 	project := projectPath(f.project)
 
 	f.wantOrder(project, "Yesterday<b>1,000 ", "25% of 4,000", "7 over a limit", "Limit hits by hour", periodPath(f.project, busy), "requests_per_minute")
