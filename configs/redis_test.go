@@ -69,7 +69,7 @@ func TestRedis_Settings(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, value, want string }{
 		{"GATEWAY_REDIS_RECOVERY", "0", "<nil>"},
-		{"GATEWAY_REDIS_RECOVERY", "3ms", "or 0 to turn recovery off"},
+		{"GATEWAY_REDIS_RECOVERY", "3ms", "use 500ms to 1m"},
 		{"GATEWAY_REDIS_MIN_REPLICAS", "-1", "out of range"},
 		{"GATEWAY_REDIS_TLS_CA", file(t, "ca.pem", "text"), "has no certificate"},
 		{"GATEWAY_REDIS_TLS_CERT", file(t, "cert.pem", "text"), "GATEWAY_REDIS_TLS_KEY: missing"},

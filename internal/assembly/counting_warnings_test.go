@@ -113,7 +113,7 @@ func TestExpiredReservation_WarnsInStatus(t *testing.T) {
 	})
 
 	r.as(auth.Grant{Kind: auth.ServiceRole}).send(http.StatusTeapot, "GET /", "")
-	r.untilStatusWarns("have expired before this gateway could renew them")
+	r.untilStatusWarns("have expired before this gateway could renew them; check Redis")
 }
 
 func TestFullRateLimitStore_ShowsItsUncountedCallers(t *testing.T) {

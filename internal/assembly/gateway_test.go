@@ -24,7 +24,7 @@ func TestNew_RefusesAWrongConfig(t *testing.T) {
 		"Config.PolicyFile: ":                        {Store: store, Secret: secret, PolicyFile: writePolicy(t, "defautl: {}")},
 		"set together with Secret":                   {Store: store, Secret: secret, Settings: &configs.Settings{}},
 		"from configs.Load":                          {Store: store, Settings: &configs.Settings{}},
-		"set together with Store":                    {Store: store, Stores: stores.FromSettings},
+		"open your current store":                    {Store: store, Stores: stores.FromSettings},
 		"set without Settings":                       {Secret: secret, Stores: stores.FromSettings},
 		"store file":                                 {Store: boltstore.At(t.TempDir()), Secret: secret},
 	} {

@@ -341,7 +341,7 @@ func TestHooks_Warnings(t *testing.T) {
 	wantText(t, p.admin("/routes"), "filters: used, unused, typo (from /a)")
 
 	plain := start(t, setup{policy: "routes: {/a: {auth: off, filters: team}}"})
-	plain.wantLine(plain.log, "has no filter team", "only a Go program")
+	plain.wantLine(plain.log, "has no filter team", "only a Go program", "forwards these requests without the filter's checks")
 	plain.send("GET /a").want(500, "internal")
 	plain.send("GET /b").want(200, "")
 }

@@ -47,7 +47,7 @@ func forwardingRoutes(s configs.Settings, p *policy.Policy) []*routing.Route {
 func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
 	advice := "add it to the program's Filters, or correct the name"
 	if len(filters) == 0 {
-		advice = "only a Go program with hooks has filters, so run that, or remove the field"
+		advice = "only a Go program with hooks has filters, so run that, or remove the field, which forwards these requests without the filter's checks"
 	}
 
 	known := slices.Clone(filters)
@@ -69,6 +69,6 @@ func (f *finder) filters(r *routing.Route, forwarding []*routing.Route) {
 	}
 
 	if !slices.ContainsFunc(forwarding, func(other *routing.Route) bool { return len(r.FiltersBeyond(other.Filters.Value)) == 0 }) {
-		f.warnAt(r.Line, "filters of route "+r.Prefix, "no route with these filters forwards requests; remove them")
+		f.warnAt(r.Line, "filters of route "+r.Prefix, "no route with these filters forwards requests; if the route stays closed, remove its filters")
 	}
 }

@@ -37,7 +37,8 @@ func (f *finder) trust() {
 
 	isRealIP := func(name string) bool { return strings.EqualFold(name, "X-Real-IP") }
 	if f.policy.SendsRealIP() && slices.ContainsFunc(f.TrustedHeaders, isRealIP) {
-		f.warnAboutHeaders("has X-Real-IP together with the policy's send_real_ip, so a proxy's own header never reaches the API; remove one of the two")
+		f.warnAboutHeaders("has X-Real-IP together with the policy's send_real_ip, so a proxy's own header never reaches the API; " +
+			"remove send_real_ip, or list only the other headers that the proxy sets, like X-Forwarded-For")
 	}
 }
 

@@ -1,0 +1,96 @@
+package proxy_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
+	"github.com/project-locks/gateway/proxy"
+)
+
+// wantAdvice checks that a policy causes an error or a warning with the wanted text.
+func wantAdvice(t *testing.T, settings configs.Settings, text, want string) {
+	t.Helper()
+	var got string
+	if p, err := policy.Parse("test", []byte(text)); err != nil {
+		got = err.Error()
+	} else {
+		got = strings.Join(ineffective.Settings(settings, p), "\n")
+	}
+
+	if !strings.Contains(got, want) {
+		t.Errorf("checking %s: got %q, want %q", text, got, want)
+	}
+}
+
+func TestAdvice_KeepsARouteProtected(t *testing.T) {
+	t.Parallel()
+	api := startNamed(t, "api")
+	g := startGateway(t, api)
+
+	for _, c := range []struct{ mistake, advice, followed, want string }{
+		{"OPTIONS /a/*: {auth: off}, /: {auth: required}", "CORS preflights need no route", "/: {auth: required}", "401"},
+		{"/a: {auth: deny, cost: 5, upstream: API}", "if the route stays closed, remove its cost", "/a: {auth: deny, upstream: API}", "403"},
+		{ // The route lacks only an upstream, so it doesn't stay closed, and it keeps its list.
+			"/a: {auth: off, allowed_ips: 192.0.2.1}", "if the route stays closed, remove the list",
+			"/a: {auth: off, allowed_ips: 192.0.2.1, upstream: API}", "403",
+		},
+		{
+			"/: {auth: required}, GET /a/*: {auth: required, upstream: API}", "give a new plain route its own auth",
+			"/: {auth: required}, /a: {auth: required, upstream: API}", "401",
+		},
+	} {
+		routes := func(text string) string { return "routes: {" + strings.ReplaceAll(text, "API", `"`+api+`"`) + "}" }
+		wantAdvice(t, configs.Settings{ProxyAuth: configs.ProxyAuthOptional}, routes(c.mistake), c.advice)
+
+		g.setPolicy("%s", routes(c.followed))
+		g.get("/a/b").want(t, "an anonymous request after following "+c.advice, c.want)
+	}
+}
+
+func TestAdvice_ForAPreflightRouteStillForwardsPreflights(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startNamed(t, "api"))
+	g.setPolicy("routes: {/: {auth: required}}")
+
+	response := g.do("OPTIONS /a HTTP/1.1\r\nHost: api.example\r\nOrigin: https://app.example\r\nAccess-Control-Request-Method: GET\r\n\r\n")
+	if response.StatusCode != http.StatusOK {
+		t.Errorf("a preflight without a route of its own: got status %d, want the API's 200", response.StatusCode)
+	}
+}
+
+func TestAdvice_ForAnEmptyTokenNeedsNoServiceRoleKey(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startNamed(t, "api"))
+	g.setPolicy("routes: {/: {auth: required}}")
+
+	if got := g.get("/a", "Authorization: Bearer").problem().Text; !strings.Contains(got, "a credential of your project") {
+		t.Errorf("an empty token: got %q, want advice to send a credential of the project", got)
+	}
+	g.get("/a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon})).want(t, "a public key", "api /a")
+}
+
+func TestAdvice_ToAddARouteKeepsTheCost(t *testing.T) {
+	t.Parallel()
+	const root = "routes: {/: {auth: required, api_ignores_method_field: true}, /a: {auth: required, cost: 5, api_ignores_method_field: true}, "
+	settings := configs.Settings{ProxyAuth: configs.ProxyAuthOptional, Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}
+
+	for pattern, added := range map[string]string{
+		"GET /*: {auth: off}":          "GET /a/*: {auth: required, cost: 5}",     // it exposes /a.json
+		"GET /*: {auth: service_role}": "GET /a/*: {auth: service_role, cost: 5}", // /a overrides it
+	} {
+		wantAdvice(t, settings, root+pattern+"}", "doesn't inherit this one's billing fields or limits, so repeat them")
+
+		var err error
+		if settings.Policy, err = policy.Parse("test", []byte(root+pattern+", "+added+"}")); err != nil {
+			t.Fatal(err)
+		}
+		if route, _, err := proxy.Resolve(settings, "/a/b"); err != nil || route.Prefix != "GET /a/*" || route.Cost != 5 {
+			t.Errorf("after adding %s: got route %q, cost %d and error %v, want the new route with cost 5", added, route.Prefix, route.Cost, err)
+		}
+	}
+}
