@@ -20,9 +20,9 @@ const (
 	pollKinds
 )
 
-// pollGate limits this gateway's in-flight polls for one shared queue. Polls are expensive, because each one rewrites
-// the whole queue in the store. Without a limit, the waiters for a single lock could cause store timeouts for every
-// project.
+// pollGate limits this gateway's in-flight polls for one shared queue. Polls are expensive, because each batch of them
+// rewrites the whole queue in the store. Without a limit, the waiters for a single lock could cause store timeouts for
+// every project.
 //
 // Delayed polls are grouped by pollKind. The groups take turns, and each is served in FIFO order. This lets a waiter
 // that is already queued overtake a burst of new arrivals. Always serving queued waiters first would starve the new
