@@ -343,6 +343,7 @@ func TestHooks_Warnings(t *testing.T) {
 	plain := start(t, setup{policy: "routes: {/a: {auth: off, filters: team}}"})
 	plain.wantLine(plain.log, "has no filter team", "only a Go program", "forwards these requests without the filter's checks")
 	plain.send("GET /a").want(500, "internal")
+	plain.wantLine(plain.log, `has no such filter: add it to its Filters"`)
 	plain.send("GET /b").want(200, "")
 }
 
