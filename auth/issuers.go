@@ -39,9 +39,9 @@ type issuerKeys interface {
 	// prove that the key doesn't exist. If neither is true yet, lookUp returns a Refusal whose Unavailable field is
 	// true.
 	lookUp(name keyName) (*keyring, error)
-	// suspect is called after a bad signature, which may mean that the issuer has reused a key id for a new key. It
+	// noteBadSignature is called after a bad signature, which may mean that the issuer has reused a key id for a new key. It
 	// may load a new set.
-	suspect()
+	noteBadSignature()
 
 	Refresh()
 	Status() KeyURLStatus

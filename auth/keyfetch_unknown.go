@@ -89,8 +89,8 @@ func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 	return nil, &Refusal{Reason: keyMayBeNew, Unavailable: true, NewKey: true, RetryAfter: k.retryAfter()}
 }
 
-// suspect implements issuerKeys.
-func (k *KeyURL) suspect() {
+// noteBadSignature implements issuerKeys.
+func (k *KeyURL) noteBadSignature() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.requestFetch()

@@ -15,7 +15,7 @@ import (
 // If the file has no trailing newline, appending a secret joins it to the previous one. That would invalidate every key
 // signed with the previous secret, so keepJoined keeps that secret valid while the joined line is in the file. It
 // doesn't reject the file, because the same edit may have removed a leaked secret, and that removal must take effect.
-func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (secrets []Secret, joined map[string]bool) {
+func (v *validator) keepJoined(last keyVersion, data []byte, inFile []Secret) (secrets []Secret, joined map[string]bool) {
 	before := textsOf(last.Secrets)
 	texts := textsOf(inFile)
 	missing := slices.DeleteFunc(slices.Clone(before), func(secret string) bool { return slices.Contains(texts, secret) })
@@ -33,7 +33,7 @@ func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (se
 			// secret doesn't change.
 			texts = slices.Insert(texts, position, kept...)
 			joined[line.literal] = true
-			p.warn(line.location(), badsecret.Joined)
+			v.warn(line.location(), badsecret.Joined)
 		}
 	}
 	return distinctSecrets(texts), joined

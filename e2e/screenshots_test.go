@@ -138,7 +138,7 @@ func takeRejectedRequest(t *testing.T, b browser, project uuid.UUID) {
 
 // inventUsage writes the usage of the last hours. It returns the hour in which one user has used up the first project's quota.
 func inventUsage(t *testing.T, redisURL string, hours int, projects ...uuid.UUID) (busyHour time.Time) {
-	rows := history.RowsBeside(historytest.Open(t, redisstore.Config{URL: redisURL}, audit.Retention{}))
+	rows := history.UsageAndListsOf(historytest.Open(t, redisstore.Config{URL: redisURL}, audit.Retention{}))
 	// With the store's lists, this meter would record that counting began just now.
 	m := meter.Start(meter.Config{Storage: rows.Usage, Lists: lists.InMemory(), SpaceLimits: rows.UsageSpace})
 	defer m.Close(t.Context())

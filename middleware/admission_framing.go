@@ -40,7 +40,7 @@ func IsHeader(name []byte, header string) bool {
 // checkFraming rejects a request that an upstream server could parse as two requests (request smuggling). A rejection
 // also closes the connection.
 func checkFraming(c *fasthttp.RequestCtx) error {
-	err := RecordOf(c).ambiguity
+	err := RecordOf(c).framingErr
 	if err == nil && clientconn.HasBareLF(c.Conn()) {
 		err = errLine
 	}

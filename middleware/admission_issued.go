@@ -35,7 +35,7 @@ func (a *Admission) ownerOf(credential []byte, mayWait bool) (p auth.Principal, 
 
 // follow is like [auth.Cache.Follow], but works for any credential that ownerOf accepted.
 func (a *Admission) follow(credential []byte) func() (auth.Principal, error) {
-	if !a.registry().Checks(credential) {
+	if !a.registry().Handles(credential) {
 		return a.Credentials.Follow(credential)
 	}
 

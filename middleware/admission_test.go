@@ -56,7 +56,7 @@ func TestAdmission_WarnsOnceAboutAFieldOfTheWrongType(t *testing.T) {
 		"Registry":   {&Admission{Registry: 1}, 1},
 		"Traffic":    {&Admission{Traffic: &usage.Meter{}}, 1},
 		"unset":      {&Admission{}, 0},
-		"typed nils": {&Admission{Usage: (*usage.Meter)(nil), Registry: (*registry.Registry)(nil), Traffic: (*traffic.Watch)(nil)}, 0},
+		"typed nils": {&Admission{Usage: (*usage.Meter)(nil), Registry: (*registry.Registry)(nil), Traffic: (*traffic.Monitor)(nil)}, 0},
 	} {
 		var log bytes.Buffer
 		app := NewApp(Observer{Admission: c.admission, Logger: slog.New(slog.NewTextHandler(&log, nil))}, c.admission.Enter)

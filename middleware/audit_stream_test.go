@@ -58,8 +58,8 @@ func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
 		byClient = streamend.End{By: "client", Total: time.Millisecond}
 		byPolicy = streamend.End{By: "policy", Total: time.Second, Reason: "key revoked"}
 		stopped  = streamend.End{By: "shutdown", Total: time.Second}
-		brokeOff = streamend.End{By: "api", Total: time.Second, BrokeOff: true}
-		cutOff   = streamend.End{By: "shutdown", Total: time.Second, BrokeOff: true}
+		brokeOff = streamend.End{By: "api", Total: time.Second, Interrupted: true}
+		cutOff   = streamend.End{By: "shutdown", Total: time.Second, Interrupted: true}
 	)
 	for name, c := range map[string]struct {
 		setting        string

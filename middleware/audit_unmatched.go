@@ -25,7 +25,7 @@ func (l Locks) notFound(c *fiber.Ctx) error {
 // even a client with a valid API key could flood the log with them. Their events are therefore capped like those of
 // unauthenticated clients.
 func (a *Audit) writeUnmatched(c *fasthttp.RequestCtx, r *Record) {
-	destination := a.log.Choose(auditlog.Flood{Status: r.Status}, auditlog.Caller{Address: a.client(c)}, auditlog.Nowhere)
+	destination := a.log.ChooseDestination(auditlog.Flood{Status: r.Status}, auditlog.Caller{Address: a.client(c)}, auditlog.Nowhere)
 	if destination == auditlog.Nowhere {
 		return
 	}

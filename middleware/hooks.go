@@ -23,7 +23,7 @@ var errForeignCookies = Unauthorized("A credential is missing." + hooks.CookiesI
 // page. Unlike the verify method, this check doesn't modify the request's Record.
 func (a *Admission) ignoreBadHookCredential(c *fasthttp.RequestCtx) {
 	hooked := hooks.Of(c)
-	credential := hooked.Search().Credential
+	credential := hooked.CredentialResult().Credential
 	if len(credential) == 0 {
 		return
 	}
@@ -56,7 +56,7 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 
 	r := RecordOf(c)
 	r.setHookError(byHook)
-	r.trafficInfo.isByFindCredential = hooks.Of(c).Search().HasStopped
+	r.trafficInfo.isByFindCredential = hooks.Of(c).CredentialResult().HasStopped
 }
 
 func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, CodeInternal) }

@@ -63,7 +63,7 @@ func (q *Queues) cancelTries(key ticketKey) {
 func (l Locks) tryOnce(c *fiber.Ctx, caller *Caller, charge ratelimit.Charge, command lockcore.Command) (d store.Decision, err error) {
 	var t *try
 	if l.Lines != nil {
-		line := lineID{charge.Project, slots.RangeOf(command.Key, command.Slots).Line()}
+		line := lineID{charge.Project, slots.RangeOf(command.Key, command.Slots).LineName()}
 		t = l.Queues.beginTry(ticketKey{line, command.Waiter}, l.pollLimit)
 	}
 	if t == nil {

@@ -70,15 +70,15 @@ func (w *watched) restart(secret []byte) {
 	credentials, _ := auth.NewCache(verifier, time.Now)
 
 	log := slog.New(slog.DiscardHandler)
-	watch := traffic.Start(traffic.Config{
+	monitor := traffic.Start(traffic.Config{
 		Lists: w.lists, Logger: log,
 		Routes:    func() []policy.Route { return w.policy.Load().Routes() },
 		IsBlocked: func(id uuid.UUID) bool { return w.policy.Load().Project(id).Suspended },
 	})
-	w.observer.Store(&Observer{Logger: log, Admission: &Admission{Credentials: credentials, Policy: w.policy.Load, Traffic: watch}})
+	w.observer.Store(&Observer{Logger: log, Admission: &Admission{Credentials: credentials, Policy: w.policy.Load, Traffic: monitor}})
 }
 
-func (w *watched) watch() *traffic.Watch { return w.observer.Load().Admission.watch() }
+func (w *watched) watch() *traffic.Monitor { return w.observer.Load().Admission.trafficMonitor() }
 
 // send returns the status of a request. headers has names and values in turn.
 func (w *watched) send(respond api, method, path string, headers ...string) int {
@@ -97,7 +97,7 @@ func (w *watched) send(respond api, method, path string, headers ...string) int 
 	defer c.ResetUserValues()
 
 	if err := w.forward(c, o.Admission, respond); err != nil {
-		writeProblem(c, problem(err))
+		writeProblem(c, toProblem(err))
 	}
 	o.end(c, r, time.Now())
 	return c.Response.StatusCode()

@@ -16,7 +16,7 @@ func (x *exchange) appendRequestID(b []byte) []byte {
 	// Don't set the header if it is listed in GATEWAY_TRUSTED_HEADERS. The API could assume that the value came from a
 	// trusted proxy.
 	_, isForProxies := x.proxy.trustedHeaders[normalizedIDHeader]
-	if x.passesID || isChosenByClient || isForProxies || x.hooked.MaySet(normalizedIDHeader) {
+	if x.passesID || isChosenByClient || isForProxies || x.hookState.MaySet(normalizedIDHeader) {
 		return b
 	}
 	return appendHeader(b, requestid.Header, x.record.RequestID)

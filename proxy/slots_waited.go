@@ -30,25 +30,25 @@ func (p *Proxy) answerLate(c *fasthttp.RequestCtx, answering *route) error {
 	return nil
 }
 
-// catchUp rechecks the client connection and the policy after the exchange has waited for slots or filters.
-func (x *exchange) catchUp() error {
+// recheckAfterWait rechecks the client connection and the policy after the exchange has waited for slots or filters.
+func (x *exchange) recheckAfterWait() error {
 	if x.leftWhileWaiting() {
 		x.cancel(errClientLeft)
 		return errClientLeft
 	}
 
-	moved, err := x.proxy.catchUp(x.client, x.record, x.route)
+	moved, err := x.proxy.recheckAfterWait(x.client, x.record, x.route)
 	x.route = moved
 	return err
 }
 
-// catchUp rechecks an admitted request against the current policy after a wait. The caller may have lost access, or the
+// recheckAfterWait rechecks an admitted request against the current policy after a wait. The caller may have lost access, or the
 // route may now have cors or a different upstream. It returns the route to continue with, or the original route on
 // error.
 //
 // An expired credential or a partial project suspension doesn't stop the request. The request keeps its original cost
 // and timeout.
-func (p *Proxy) catchUp(c *fasthttp.RequestCtx, r *middleware.Record, admitted *route) (*route, error) {
+func (p *Proxy) recheckAfterWait(c *fasthttp.RequestCtx, r *middleware.Record, admitted *route) (*route, error) {
 	routes := p.routes()
 	if answering := routes.preflightRoute(&c.Request.Header, r); answering != nil {
 		return admitted, &lateCORSError{answering}

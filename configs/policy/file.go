@@ -62,7 +62,7 @@ func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File
 		for _, warning := range policy.Warnings() {
 			log.Warn("check the policy", "warning", warning)
 		}
-		for _, warning := range policy.readmissions(previous) {
+		for _, warning := range policy.unblockedWarnings(previous) {
 			log.Warn("check the policy", "warning", warning.Error())
 		}
 		return nil

@@ -183,7 +183,7 @@ func usageIn(t *testing.T, redisURL string) meter.Storage {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = opened.Close() })
-	return history.RowsBeside(opened).Usage
+	return history.UsageAndListsOf(opened).Usage
 }
 
 // storedToday returns the number of today's requests to the API, including the refused ones.

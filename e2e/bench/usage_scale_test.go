@@ -166,7 +166,7 @@ func fillDays(t *testing.T, keeper audit.Keeper, since, until time.Time, project
 	}
 	for day := since; day.Before(until); day = day.AddDate(0, 0, 1) {
 		for part := range slices.Chunk(entries, 1000) {
-			usagetest.AddAll(t, history.RowsBeside(opened).Usage, meter.Batch{Writer: rand.Text(), Hour: meter.Hour.At(day), Finest: meter.Day, Entries: part})
+			usagetest.AddAll(t, history.UsageAndListsOf(opened).Usage, meter.Batch{Writer: rand.Text(), Hour: meter.Hour.At(day), Finest: meter.Day, Entries: part})
 		}
 	}
 }

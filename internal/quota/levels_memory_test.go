@@ -16,9 +16,9 @@ func TestLevelCounts_BoundTheBucketsOfAProjectsCallers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var limiter Limiter
 		isCounted := func(project uuid.UUID, field string, caller int) bool {
-			all := limits{{Limit: limitdef.Of(field), placeID: uuid.NewMD5(uuid.Nil, []byte(strconv.Itoa(caller))), allowed: 60, need: 2}}
+			all := limits{{Limit: limitdef.Of(field), scopeID: uuid.NewMD5(uuid.Nil, []byte(strconv.Itoa(caller))), allowed: 60, need: 2}}
 			limiter.hold(project, all).take(all, true)
-			return all[0].hasRequest
+			return all[0].includesRequest
 		}
 
 		const field = "caller_credits_per_minute"

@@ -53,8 +53,8 @@ func (r *Registry) VerifyOrDefer(credential []byte, mayWait bool) (p auth.Princi
 
 // awaitKey waits for the next registry read, then retries the lookup of an unknown key in the issued format.
 func (r *Registry) awaitKey(key []byte, mayWait bool) (*Key, error) {
-	if !issuedkey.IsWhole(key) {
-		return nil, &auth.Refusal{Reason: issuedkey.NotWhole}
+	if !issuedkey.IsWellFormed(key) {
+		return nil, &auth.Refusal{Reason: issuedkey.MalformedReason}
 	}
 	if !mayWait {
 		return nil, errMayBeNew
@@ -84,8 +84,8 @@ func (r *Registry) mayHaveMissed(credential []byte) bool {
 	return len(r.state.adopted) > 0 && r.readFailure() != nil
 }
 
-// Checks reports whether the registry is responsible for verifying a credential, as of the last read. r may be nil.
-func (r *Registry) Checks(credential []byte) bool {
+// Handles reports whether the registry is responsible for verifying a credential, as of the last read. r may be nil.
+func (r *Registry) Handles(credential []byte) bool {
 	_, err := r.lookUp(credential)
 	return !errors.Is(err, ErrNotAKey)
 }
@@ -180,7 +180,7 @@ func (r *Registry) CheckKnown(project uuid.UUID) error {
 	loaded := r.loaded
 	r.mu.RUnlock()
 
-	if loaded || project == uuid.Nil || r.IsManager(project) || r.fileView().isEnoughFor(project) {
+	if loaded || project == uuid.Nil || r.IsManager(project) || r.fileView().canAdmitAlone(project) {
 		return nil
 	}
 	return errNeverRead

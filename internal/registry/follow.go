@@ -30,7 +30,7 @@ type follower struct {
 	calls       chan struct{}         // requests an immediate read
 	unknownKeys chan struct{}         // requests a read after unknownKeyPause
 	waitingKeys atomic.Int64          // number of requests waiting because their key is unknown
-	lent        chan struct{}         // semaphore held while a search borrows the follower's connection
+	searchSem   chan struct{}         // semaphore held while a search borrows the follower's connection
 
 	stop    context.CancelFunc
 	stopped chan struct{}
@@ -50,7 +50,7 @@ func Follow(storage changes.Storage, config Config) *Registry {
 	ctx, stop := context.WithCancel(context.Background())
 	r := newRegistry(storage, config)
 	r.follower = &follower{
-		calls: make(chan struct{}, 1), unknownKeys: make(chan struct{}, 1), lent: make(chan struct{}, 1),
+		calls: make(chan struct{}, 1), unknownKeys: make(chan struct{}, 1), searchSem: make(chan struct{}, 1),
 		stop: stop, stopped: make(chan struct{}),
 	}
 

@@ -28,12 +28,12 @@ type Registry struct {
 	config  Config
 	storage changes.Storage
 
-	mu       sync.RWMutex // never held during I/O
-	state    *state
-	loaded   bool  // true once a read has succeeded
-	failure  error // error from the last read
-	findings findings
-	reserved map[uuid.UUID]bool // see Reserve
+	mu        sync.RWMutex // never held during I/O
+	state     *state
+	loaded    bool  // true once a read has succeeded
+	failure   error // error from the last read
+	findings  findings
+	forbidden map[uuid.UUID]bool // see Reserve
 
 	readingSince time.Time // start of the in-flight read; zero between reads
 	lastWrite    lastWrite
@@ -55,7 +55,7 @@ func newRegistry(storage changes.Storage, config Config) *Registry {
 	if config.File == nil {
 		config.File = func() *policy.Policy { return nil }
 	}
-	return &Registry{config: config, storage: storage, state: newState(), reserved: map[uuid.UUID]bool{}, writing: make(chan struct{}, 1)}
+	return &Registry{config: config, storage: storage, state: newState(), forbidden: map[uuid.UUID]bool{}, writing: make(chan struct{}, 1)}
 }
 
 // Load reads the registry once, for a CLI command. The result isn't safe for concurrent use and doesn't need closing.
@@ -73,14 +73,14 @@ func (r *Registry) IsManager(project uuid.UUID) bool {
 	return slices.Contains(r.config.Managers, project)
 }
 
-// Reserve prevents the API from registering the given projects. It's for projects that a guard in an embedding app
+// ForbidProjects prevents the API from registering the given projects. It's for projects that a guard in an embedding app
 // trusts, since registering one would let a manager issue keys for it. Projects listed in a route get the same
 // protection automatically.
-func (r *Registry) Reserve(projects []uuid.UUID) {
+func (r *Registry) ForbidProjects(projects []uuid.UUID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range projects {
-		r.reserved[id] = true
+		r.forbidden[id] = true
 	}
 }
 

@@ -45,8 +45,8 @@ func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Dur
 // waits for more than one.
 func (r *Registry) searchAsFollower(ctx context.Context, q changes.Query) ([]decodedChange, error) {
 	select {
-	case r.follower.lent <- struct{}{}:
-		defer func() { <-r.follower.lent }()
+	case r.follower.searchSem <- struct{}{}:
+		defer func() { <-r.follower.searchSem }()
 	case <-ctx.Done():
 		return nil, errSlowRead
 	}

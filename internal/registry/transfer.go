@@ -134,7 +134,7 @@ func (i *importer) addRevocations(id uuid.UUID, existing *project) error {
 
 // suspend copies a registered project's suspension from the policy file, so that removing the file's entry doesn't lift it.
 func (i *importer) suspend(id uuid.UUID, entry Entry, suspension string) {
-	if !entry.Removed && isStricter(suspension, entry.Suspended) {
+	if !entry.Removed && isStricterSuspension(suspension, entry.Suspended) {
 		entry.Suspended = suspension
 		i.putEntry(id, entry)
 	}

@@ -43,10 +43,10 @@ func (r *Registry) fileView() *fileView {
 	return view
 }
 
-// isEnoughFor reports whether the policy file alone is enough to admit a project's requests. An entry with only
+// canAdmitAlone reports whether the policy file alone is enough to admit a project's requests. An entry with only
 // allowed_ips isn't enough. Such a project is usually defined in the registry and is in the file only because the
 // registry can't store allowlists.
-func (v *fileView) isEnoughFor(id uuid.UUID) bool {
+func (v *fileView) canAdmitAlone(id uuid.UUID) bool {
 	entry := v.file.Project(id)
 	return v.named().privileged[id] || (entry.Listed() && !entry.HasOnlyAllowedIPs)
 }

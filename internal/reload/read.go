@@ -71,9 +71,9 @@ func copyFile(to io.Writer, path string) error {
 	return err
 }
 
-// NameUser adds the process's user id to a permission error. This helps in containers, where the process rarely runs as
+// WithUserID adds the process's user id to a permission error. This helps in containers, where the process rarely runs as
 // the file's owner. Other errors are returned unchanged.
-func NameUser(err error) error {
+func WithUserID(err error) error {
 	user := os.Geteuid() // -1 on Windows
 	if user < 0 || !errors.Is(err, fs.ErrPermission) {
 		return err

@@ -32,14 +32,14 @@ func TestRead_Errors(t *testing.T) {
 }
 
 func TestNameUser_AddsTheUserOnlyToADeniedPermission(t *testing.T) {
-	denied := NameUser(&fs.PathError{Op: "open", Path: "secret", Err: syscall.EACCES})
+	denied := WithUserID(&fs.PathError{Op: "open", Path: "secret", Err: syscall.EACCES})
 	want := fmt.Sprintf("open secret: permission denied (this process runs as user %d)", os.Geteuid())
 	if denied.Error() != want || !errors.Is(denied, fs.ErrPermission) {
 		t.Errorf("got %q, want %q, which is still fs.ErrPermission", denied, want)
 	}
 
 	for _, other := range []error{nil, syscall.ENOENT} {
-		if got := NameUser(other); fmt.Sprint(got) != fmt.Sprint(other) {
+		if got := WithUserID(other); fmt.Sprint(got) != fmt.Sprint(other) {
 			t.Errorf("got %v, want %v as it is", got, other)
 		}
 	}

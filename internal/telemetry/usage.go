@@ -13,9 +13,9 @@ import (
 const maxUsageShares = 1000
 
 type usageMetrics struct {
-	meter *usage.Meter
-	name  func(uuid.UUID) string
-	ratio *prometheus.Desc
+	meter       *usage.Meter
+	projectName func(uuid.UUID) string
+	ratio       *prometheus.Desc
 }
 
 // NewUsage returns collectors for usage writes and for projects nearing a daily or monthly quota. The name function
@@ -57,7 +57,7 @@ func (u usageMetrics) Collect(to chan<- prometheus.Metric) {
 		}
 		sent[series{s.Project, period}] = true
 
-		label := projectLabel(s.Project, u.name(s.Project), func(label string) bool {
+		label := projectLabel(s.Project, u.projectName(s.Project), func(label string) bool {
 			owner, taken := owners[label]
 			return taken && owner != s.Project
 		})

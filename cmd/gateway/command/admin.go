@@ -124,7 +124,7 @@ func adminURL(address, passwordFile string) (*url.URL, error) {
 	}
 	passwords, invalid := password.Parse(text)
 	if err = cmp.Or(err, invalid); err != nil {
-		return nil, fmt.Errorf("can't read the password file: %w", reload.NameUser(err))
+		return nil, fmt.Errorf("can't read the password file: %w", reload.WithUserID(err))
 	}
 
 	u.User = url.UserPassword("admin", passwords[0])

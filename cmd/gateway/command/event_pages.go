@@ -17,12 +17,12 @@ type eventPages struct {
 	latest   [][]*audit.Entry
 	inMemory int // number of events in latest
 
-	file  *os.File // temporary file holding the older pages
-	spans []span   // position of each page in the file
-	size  int64    // size of the file in bytes
+	file    *os.File     // temporary file holding the older pages
+	extents []fileExtent // position of each page in the file
+	size    int64        // size of the file in bytes
 }
 
-type span struct{ start, length int64 }
+type fileExtent struct{ start, length int64 }
 
 // add buffers a page in memory, or in the temporary file once eventsInMemory is reached.
 func (p *eventPages) add(page []*audit.Entry) (err error) {
@@ -49,15 +49,15 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 		return fmt.Errorf("%w; set TMPDIR to a directory with more free space", err)
 	}
 
-	p.spans = append(p.spans, span{p.size, int64(len(lines))})
+	p.extents = append(p.extents, fileExtent{p.size, int64(len(lines))})
 	p.size += int64(len(lines))
 	return nil
 }
 
 // print prints all events, oldest first.
 func (p *eventPages) print(to eventPrinter) error {
-	for _, s := range slices.Backward(p.spans) {
-		if err := p.printSpan(to, s); err != nil {
+	for _, extent := range slices.Backward(p.extents) {
+		if err := p.printExtent(to, extent); err != nil {
 			return err
 		}
 	}
@@ -70,9 +70,9 @@ func (p *eventPages) print(to eventPrinter) error {
 	return to.close()
 }
 
-func (p *eventPages) printSpan(to eventPrinter, s span) error {
-	lines := make([]byte, s.length)
-	if _, err := p.file.ReadAt(lines, s.start); err != nil {
+func (p *eventPages) printExtent(to eventPrinter, extent fileExtent) error {
+	lines := make([]byte, extent.length)
+	if _, err := p.file.ReadAt(lines, extent.start); err != nil {
 		return err
 	}
 

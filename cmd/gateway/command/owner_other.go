@@ -7,5 +7,5 @@ import "io/fs"
 // isOwn always returns true, because files on this platform have no Unix owner.
 func isOwn(fs.FileInfo) bool { return true }
 
-// isShared always returns false on this platform.
-func isShared(fs.FileInfo) bool { return false }
+// isWritableByOthers always returns false on this platform.
+func isWritableByOthers(fs.FileInfo) bool { return false }

@@ -14,5 +14,5 @@ func isOwn(info fs.FileInfo) bool {
 	return ok && int(stat.Uid) == os.Geteuid()
 }
 
-// isShared reports whether other users can write to a file.
-func isShared(info fs.FileInfo) bool { return info.Mode().Perm()&0o022 != 0 }
+// isWritableByOthers reports whether other users can write to a file.
+func isWritableByOthers(info fs.FileInfo) bool { return info.Mode().Perm()&0o022 != 0 }

@@ -44,7 +44,7 @@ func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.R
 func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader, check ipCheck) string {
 	kind := preflight.KindOf(header, false)
 	request := describe.Request(header, describe.Has{})
-	if plain := routes.Covering(request.Path); kind.At(&plain.Effective) == preflight.Answer {
+	if plain := routes.Covering(request.Path); kind.ActionOn(&plain.Effective) == preflight.Answer {
 		asked := string(header.Peek(fasthttp.HeaderAccessControlRequestMethod))
 		return cmp.Or(check.refusal(routes.PreflightIPs(asked, request.Path)), answerOutcome(plain.CORS))
 	}
@@ -56,7 +56,7 @@ func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader, che
 		return check.refusal(route.AllowedIPs)
 	case route.Auth == policy.AuthDeny:
 		return "gets 403, by " + route.Name() + "."
-	case kind.At(&route.Effective) == preflight.Check && route.NeedsCredential():
+	case kind.ActionOn(&route.Effective) == preflight.Check && route.NeedsCredential():
 		return "gets 401, by " + route.Name() + ", because it has no credential."
 	default:
 		return "is forwarded without a credential, by " + route.Name() + "."

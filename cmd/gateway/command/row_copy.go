@@ -18,8 +18,8 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-// copyRows copies the records stored alongside the history: daily and monthly usage, watched jobs and the key list.
-func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
+// copyUsageAndLists copies the records stored alongside the history: daily and monthly usage, watched jobs and the key list.
+func (p process) copyUsageAndLists(ctx context.Context, from, to *copySide) (err error) {
 	keepers, err := p.rowKeepers(from, to)
 	if err != nil {
 		return err
@@ -37,7 +37,7 @@ func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 	}
 	defer func() { err = errors.Join(err, target.Close()) }()
 
-	sides := []history.Rows{history.RowsBeside(source), history.RowsBeside(target)}
+	sides := []history.UsageAndLists{history.UsageAndListsOf(source), history.UsageAndListsOf(target)}
 	if err := copyUsage(ctx, sides[0], sides[1], from.usageFile(), p.stderr); err != nil {
 		return fmt.Errorf("the copy is incomplete: the leases were copied, but not all usage; it's safe to run the command again: %w", err)
 	}
@@ -86,12 +86,12 @@ func (s *copySide) usageFile() string {
 	if s.settings.Store.Path == "" || s.rowsAreElsewhere {
 		return ""
 	}
-	return s.settings.Store.Path + history.RowsSuffix
+	return s.settings.Store.Path + history.UsageFileSuffix
 }
 
 // copyUsage copies daily and monthly usage. It prints a warning if the source is empty, and returns an error if the
 // source is unreadable. sourceFile is the path returned by the source's usageFile method.
-func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, progress io.Writer) error {
+func copyUsage(ctx context.Context, from, to history.UsageAndLists, sourceFile string, progress io.Writer) error {
 	caveats, err := usage.Copy(ctx, from.UsageLocation(), to.UsageLocation())
 	switch {
 	case errors.Is(err, usage.ErrNoUsage) && sourceFile != "":

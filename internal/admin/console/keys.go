@@ -22,8 +22,8 @@ type KeyTable struct {
 // KeyRow is an API key and its state.
 type KeyRow struct {
 	keys.Row
-	In     Project
-	Status string
+	InProject Project
+	Status    string
 }
 
 // allKeys returns the keys of all projects. The list is shared, so callers must not modify its rows.
@@ -61,7 +61,7 @@ func (c *Console) keyTable(list keys.List, limit int) KeyTable {
 	shown := min(len(list.Rows), limit)
 	table := KeyTable{More: len(list.Rows) - shown, Since: list.Since.UTC(), Caveats: list.Caveats()}
 	for _, row := range list.Rows[:shown] {
-		table.Rows = append(table.Rows, KeyRow{Row: row, In: c.projectByID(row.ProjectID), Status: row.State(time.Now())})
+		table.Rows = append(table.Rows, KeyRow{Row: row, InProject: c.projectByID(row.ProjectID), Status: row.State(time.Now())})
 	}
 	return table
 }

@@ -42,8 +42,8 @@ func (l Lease) Renewed() bool {
 	return l.TTL > 0 && l.ExpiresAt.Sub(l.AcquiredAt) > l.TTL
 }
 
-// LastSign returns how long ago the holder acquired or renewed the lease.
-func (l Lease) LastSign() time.Duration { return max(0, l.TTL-l.Left()) }
+// SinceRenewal returns how long ago the holder acquired or renewed the lease.
+func (l Lease) SinceRenewal() time.Duration { return max(0, l.TTL-l.Left()) }
 
 // Overdue reports whether the holder should have renewed the lease by now.
 func (l Lease) Overdue() bool {

@@ -35,7 +35,7 @@ func (d *searchData) onlyMatch() string {
 	case len(f.Projects) == 1 && strings.EqualFold(f.Projects[0].Name, d.Search):
 		return display.ProjectPath(f.Projects[0].ID)
 	case len(f.Jobs.Rows) == 1 && strings.EqualFold(f.Jobs.Rows[0].Name, d.Search):
-		return display.JobPath(f.Jobs.Rows[0].In.ID, f.Jobs.Rows[0].Name)
+		return display.JobPath(f.Jobs.Rows[0].InProject.ID, f.Jobs.Rows[0].Name)
 	case len(locks) == 1 && locks[0].Key == d.Search:
 		return lockPath(locks[0].Project.ID, locks[0].Key)
 	case len(f.Requests.Rows) > 0:

@@ -129,7 +129,7 @@ func (c *Console) projectsByLocks(stored *listing) []uuid.UUID {
 	}
 
 	seen := map[uuid.UUID]bool{}
-	return slices.DeleteFunc(slices.Concat(stored.ids[:stored.holding], c.Served(), named, stored.ids[stored.holding:]), func(id uuid.UUID) bool {
+	return slices.DeleteFunc(slices.Concat(stored.ids[:stored.holding], c.RecentProjects(), named, stored.ids[stored.holding:]), func(id uuid.UUID) bool {
 		repeated := seen[id]
 		seen[id] = true
 		return repeated

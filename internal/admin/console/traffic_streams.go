@@ -44,7 +44,7 @@ func bytesCell(n int64) Cell {
 }
 
 // streamTable builds the table of ended streams. It returns nil if there are none.
-func (c *Console) streamTable(v view, a *answer, table report.Table) *StreamTable {
+func (c *Console) streamTable(v view, result *reportResult, table report.Table) *StreamTable {
 	streams := table.Streams
 	if streams == nil {
 		return nil
@@ -60,9 +60,9 @@ func (c *Console) streamTable(v view, a *answer, table report.Table) *StreamTabl
 	}
 
 	for _, row := range streams.Rows {
-		shown, rowView := c.namedRow(v, a, v.by(), row.Label)
+		shown, rowView := c.namedRow(v, result, v.by(), row.Label)
 		if rowView != nil {
-			shown.Events = a.inSpan(v).only(v.by(), row.Label).streamsPath()
+			shown.Events = result.inSpan(v).only(v.by(), row.Label).streamsPath()
 		}
 		t.Rows = append(t.Rows, withStreams(shown, &row.Streams, columns))
 	}

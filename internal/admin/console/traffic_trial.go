@@ -48,23 +48,23 @@ func trialHeaders(limit report.Limit) []Header {
 	return []Header{{Name: "Requests", Hint: "Requests that count toward the limit"}, peak, {Name: "Would refuse", IsSorted: true}, over}
 }
 
-func (c *Console) showTrial(data *trafficData, v view, a *answer) {
-	if data.Trial.Obstacle = a.outcomeErr; a.outcomeErr != nil {
+func (c *Console) showTrial(data *trafficData, v view, result *reportResult) {
+	if data.Trial.Obstacle = result.outcomeErr; result.outcomeErr != nil {
 		return
 	}
 
-	data.Caveats = a.outcome.Caveats
-	data.Heading = a.outcome.Totals(time.Now())
-	all := a.outcome.Rows
+	data.Caveats = result.outcome.Caveats
+	data.Heading = result.outcome.Totals(time.Now())
+	all := result.outcome.Rows
 	if len(all) == 0 {
 		return
 	}
 
-	headers := trialHeaders(a.outcome.Limit)
+	headers := trialHeaders(result.outcome.Limit)
 	shown := all[:min(len(all), v.rows())]
-	data.Table = &ReportTable{Name: capitalized(a.outcome.Limit.Sender()), Headers: headers, More: v.moreLink(len(shown), len(all) > len(shown))}
+	data.Table = &ReportTable{Name: capitalized(result.outcome.Limit.Sender()), Headers: headers, More: v.moreLink(len(shown), len(all) > len(shown))}
 	for _, sender := range shown {
-		row, _ := c.namedRow(v, a, kindOf(a.outcome.Limit, sender.Name), sender.Label)
+		row, _ := c.namedRow(v, result, kindOf(result.outcome.Limit, sender.Name), sender.Label)
 		row.Cells = []Cell{countCell(sender.Requests, ""), countCell(sender.Peak, ""), countCell(sender.WouldRefuse, "over"), countCell(sender.WindowsOver, "")}
 		for i, header := range headers {
 			row.Cells[i].Label = header.Name
@@ -75,7 +75,7 @@ func (c *Console) showTrial(data *trafficData, v view, a *answer) {
 
 // kindOf determines whether a row of a dry run names a project, a client address or a user. The rows for a per-caller
 // limit mix users and visitors, but a visitor's name is always an IP address or network.
-func kindOf(limit report.Limit, name string) report.By {
+func kindOf(limit report.Limit, name string) report.Dimension {
 	_, addressErr := netip.ParseAddr(name)
 	_, networkErr := netip.ParsePrefix(name)
 	switch {

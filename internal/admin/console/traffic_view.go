@@ -26,9 +26,9 @@ const moreRows = "more"
 func (v view) get(name string) string { return url.Values(v).Get(name) }
 func (v view) has(name string) bool   { return url.Values(v).Has(name) }
 
-func (v view) filters() url.Values { return nonEmptyValues(url.Values(v), auditlog.TrafficFilters) }
-func (v view) by() report.By       { return cmp.Or(report.By(v.get("by")), report.ByEndpoint) }
-func (v view) order() report.Order { return cmp.Or(report.Order(v.get("sort")), report.OrderRequests) }
+func (v view) filters() url.Values  { return nonEmptyValues(url.Values(v), auditlog.TrafficFilters) }
+func (v view) by() report.Dimension { return cmp.Or(report.Dimension(v.get("by")), report.ByEndpoint) }
+func (v view) order() report.Order  { return cmp.Or(report.Order(v.get("sort")), report.OrderRequests) }
 
 func (v view) rows() int {
 	if v.has("rows") {
@@ -46,7 +46,7 @@ func (v view) hasFixedStart() bool {
 // checkChoices validates the parameters that accept a fixed set of values.
 func (v view) checkChoices() error {
 	return cmp.Or(
-		checkChoice(v, "by", report.Bys), checkChoice(v, "sort", report.Orders),
+		checkChoice(v, "by", report.Dimensions), checkChoice(v, "sort", report.Orders),
 		checkChoice(v, "rows", []string{moreRows}), checkChoice(v, "try", v.trialFields()),
 	)
 }
@@ -82,7 +82,7 @@ func (v view) without(names ...string) view {
 }
 
 // groupedBy returns a view with the same filters and sort order as v but the given grouping.
-func (v view) groupedBy(by report.By) view {
+func (v view) groupedBy(by report.Dimension) view {
 	return v.without("rows", "try", "per_minute").with("by", string(by))
 }
 
@@ -131,7 +131,7 @@ func (v view) streamsPath() string {
 }
 
 // command returns the command line that exports all rows of the view.
-func (v view) command(q question) string {
+func (v view) command(q reportQuery) string {
 	rows := " --by " + string(q.By)
 	switch {
 	case q.limit != nil:

@@ -40,12 +40,12 @@ func (u *Usage) read(ctx context.Context, q usage.Query) []usage.Row {
 
 	ctx, cancel := context.WithDeadline(ctx, u.deadline)
 	defer cancel()
-	answer, err := u.console.sums.Get(q, func() (usage.Answer, error) { return u.console.Usage.Read(ctx, q) })
+	result, err := u.console.sums.Get(q, func() (usage.Result, error) { return u.console.Usage.Read(ctx, q) })
 	u.Problem = err
 
-	u.Began = cmp.Or(answer.Began, u.Began)
-	u.addCaveats(answer.CaveatsSinceBegan())
-	return answer.Rows
+	u.Began = cmp.Or(result.Began, u.Began)
+	u.addCaveats(result.CaveatsSinceBegan())
+	return result.Rows
 }
 
 func (u *Usage) addCaveats(caveats []string) {

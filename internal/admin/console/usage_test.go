@@ -120,8 +120,8 @@ func TestProjects_AreOrderedByUseAndFoundByName(t *testing.T) {
 
 type unreadableUsage struct{ *usage.Meter }
 
-func (unreadableUsage) Read(context.Context, usage.Query) (usage.Answer, error) {
-	return usage.Answer{}, errors.New("connection refused")
+func (unreadableUsage) Read(context.Context, usage.Query) (usage.Result, error) {
+	return usage.Result{}, errors.New("connection refused")
 }
 
 func TestPages_ShowNoSumsWhileUsageIsUnreadable(t *testing.T) {

@@ -37,8 +37,8 @@ type refusedClient struct {
 	Last  time.Time
 }
 
-// readLine reads the lock's queue. If the lock itself isn't held, it reads the queue for the lock's slots instead.
-func (c *Console) readLine(ctx context.Context, data *lockData) {
+// readQueue reads the lock's queue. If the lock itself isn't held, it reads the queue for the lock's slots instead.
+func (c *Console) readQueue(ctx context.Context, data *lockData) {
 	if c.Lines == nil || data.Invalid != nil || data.Problem != nil {
 		return
 	}
@@ -50,15 +50,15 @@ func (c *Console) readLine(ctx context.Context, data *lockData) {
 	}
 
 	waiters, err := c.Lines.Waiters(ctx, lock, data.Lease.At)
-	data.LineProblem = err
+	data.QueueProblem = err
 	for i, waiter := range waiters {
-		data.Line = append(data.Line, waitingClient{Waiter: waiter, Position: i + 1})
+		data.Queue = append(data.Queue, waitingClient{Waiter: waiter, Position: i + 1})
 	}
 }
 
 // nameWaiters identifies the waiting clients from the audit history, since the queue stores only their fingerprints.
 func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
-	if base, slot := slots.Split(data.Key); slot > 0 && len(data.Line) > 0 { // requests that got no slot are recorded without a slot number
+	if base, slot := slots.Split(data.Key); slot > 0 && len(data.Queue) > 0 { // requests that got no slot are recorded without a slot number
 		query := audit.Query{ProjectID: data.Project.ID.String(), LockKey: base, Classes: []audit.Class{audit.Unchanged}, Limit: maxLockEvents}
 		events = slices.Concat(events, data.History.find(ctx, query).Entries)
 	}
@@ -69,8 +69,8 @@ func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
 			known[e.Owner] = requesterOf(e)
 		}
 	}
-	for i := range data.Line {
-		data.Line[i].requester = known[data.Line[i].Fingerprint]
+	for i := range data.Queue {
+		data.Queue[i].requester = known[data.Queue[i].Fingerprint]
 	}
 }
 

@@ -11,14 +11,14 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-const limitsAreLifted = "Rate limits aren't enforced, unless a project has when_store_unavailable: refuse."
+const limitsAreUnenforced = "Rate limits aren't enforced, unless a project has when_store_unavailable: refuse."
 
-// noteLiftedLimits flags the store outages during which requests bypass their rate limits. It assumes that all gateways
+// noteUnenforcedLimits flags the store outages during which requests bypass their rate limits. It assumes that all gateways
 // use the same policy as this one.
-func (s *Status) noteLiftedLimits(found []finding, gateways []fleet.Gateway) {
+func (s *Status) noteUnenforcedLimits(found []finding, gateways []fleet.Gateway) {
 	for i, f := range found {
 		if f.Kind() == health.StoreUnavailable && slices.ContainsFunc(gateways, f.countsInStore) {
-			found[i].liftsLimits = failsOpen(s.config.Policy())
+			found[i].failsOpen = failsOpen(s.config.Policy())
 		}
 	}
 }

@@ -68,7 +68,7 @@ func (f Fleet) reported() (found []finding) {
 		for _, warning := range g.SettingWarnings() {
 			problems = append(problems, health.SettingWarning.About(health.CurrentWording(warning), ""))
 		}
-		found = append(found, at(g.Name, problems)...)
+		found = append(found, findingsAt(g.Name, problems)...)
 	}
 	return found
 }

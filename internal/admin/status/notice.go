@@ -32,8 +32,8 @@ func (f finding) notice(reporting int) health.Notice {
 		n.Cause += f.where(reporting)
 	}
 
-	if f.liftsLimits {
-		n.Meanwhile = health.Sentences(n.Meanwhile, limitsAreLifted)
+	if f.failsOpen {
+		n.Meanwhile = health.Sentences(n.Meanwhile, limitsAreUnenforced)
 	}
 	if kind.Help != "" {
 		n.Advice = health.Sentences(n.Advice, "See "+kind.Help)
@@ -62,7 +62,7 @@ func (f finding) where(reporting int) string {
 func (f finding) alsoFailing() string {
 	var parts []string
 	for _, p := range f.replaced {
-		if part := p.Kind().Part; part != "" {
+		if part := p.Kind().ShortName; part != "" {
 			parts = appendNew(parts, strings.Replace(part, "%s", p.Subject, 1))
 		}
 	}

@@ -14,15 +14,15 @@ const maxPerKind = 5
 // finding is a problem plus the context needed to rank, hide and merge it.
 type finding struct {
 	health.Problem
-	downgraded  bool // true if it's only a warning for now, even though its kind is critical
-	liftsLimits bool // true if this problem, or one that it hides, lets requests bypass rate limits
+	downgraded bool // true if it's only a warning for now, even though its kind is critical
+	failsOpen  bool // true if this problem, or one that it hides, lets requests bypass rate limits
 
 	gateways []string         // affected gateways; empty for problems not tied to a gateway, like a failed job
 	replaced []health.Problem // problems that this one hides because it may have caused them
 }
 
-// at returns the problems of one gateway as findings.
-func at(gateway string, problems []health.Problem) (found []finding) {
+// findingsAt returns the problems of one gateway as findings.
+func findingsAt(gateway string, problems []health.Problem) (found []finding) {
 	for _, p := range problems {
 		found = append(found, finding{Problem: p, gateways: []string{gateway}})
 	}
@@ -49,7 +49,7 @@ func withoutConsequences(all []finding) (shown []finding) {
 		}
 		if i := slices.IndexFunc(shown, isCause); i >= 0 {
 			shown[i].replaced = append(shown[i].replaced, f.Problem)
-			shown[i].liftsLimits = shown[i].liftsLimits || f.liftsLimits
+			shown[i].failsOpen = shown[i].failsOpen || f.failsOpen
 		} else {
 			shown = append(shown, f)
 		}
@@ -72,7 +72,7 @@ func mergeFindings(all []finding) (distinct []finding) {
 
 		same := &distinct[i]
 		same.gateways = appendNew(same.gateways, f.gateways...)
-		same.liftsLimits = same.liftsLimits || f.liftsLimits
+		same.failsOpen = same.failsOpen || f.failsOpen
 		for _, p := range f.replaced {
 			if !slices.ContainsFunc(same.replaced, p.IsSame) {
 				same.replaced = append(same.replaced, p)

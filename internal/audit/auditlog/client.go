@@ -21,15 +21,15 @@ import (
 // clientPage is the maximum number of events that a Question fetches per request.
 const clientPage = 5000
 
-// Question is a search request for a gateway's /audit endpoint.
-type Question struct {
+// RemoteSearch is a search request for a gateway's /audit endpoint.
+type RemoteSearch struct {
 	Admin   *url.URL   // URL of the admin listener; it may contain a password
 	Filters url.Values // query parameters, named as in [Filters]
 	Limit   int        // maximum number of events
 }
 
-// Answer summarizes the result of a Question, including which events may be missing.
-type Answer struct {
+// SearchSummary summarizes the result of a Question, including which events may be missing.
+type SearchSummary struct {
 	Events     int       // number of events found
 	More       bool      // older events exist, or the search stopped early
 	ReadBackTo time.Time // how far back the search got; valid only if More is set
@@ -41,14 +41,14 @@ type Answer struct {
 }
 
 // Check returns an error if a gateway would refuse the filters. It can't check project names, which only the gateway knows.
-func (q Question) Check() error {
-	_, err := q.Query()
+func (search RemoteSearch) Check() error {
+	_, err := search.Query()
 	return err
 }
 
 // Query parses the filters, except the project: only a gateway can resolve a project's name.
-func (q Question) Query() (audit.Query, error) {
-	filters := maps.Clone(q.Filters)
+func (search RemoteSearch) Query() (audit.Query, error) {
+	filters := maps.Clone(search.Filters)
 	if filters.Has("project") {
 		filters.Set("project", uuid.Nil.String()) // placeholder, since the lock filter requires a project
 	}
@@ -57,46 +57,46 @@ func (q Question) Query() (audit.Query, error) {
 	return query, err
 }
 
-// Ask runs the search, calling found with each page of events and the answer so far. Pages arrive newest first, but the
+// Run runs the search, calling found with each page of events and the answer so far. Pages arrive newest first, but the
 // events within a page are oldest first.
-func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) error) (a Answer, err error) {
-	query, err := q.Query()
+func (search RemoteSearch) Run(ctx context.Context, found func([]*audit.Entry, SearchSummary) error) (s SearchSummary, err error) {
+	query, err := search.Query()
 	if err != nil {
-		return a, err
+		return s, err
 	}
 
-	parameters := maps.Clone(q.Filters)
+	parameters := maps.Clone(search.Filters)
 	for name, t := range map[string]time.Time{"since": query.Since, "until": query.Until} {
 		if parameters.Has(name) {
 			parameters.Set(name, t.UTC().Format(time.RFC3339Nano)) // a relative time like "2h" would shift between pages
 		}
 	}
 
-	target := q.Admin.JoinPath("audit")
+	target := search.Admin.JoinPath("audit")
 	for {
-		parameters.Set("limit", strconv.Itoa(min(q.Limit-a.Events, clientPage)))
+		parameters.Set("limit", strconv.Itoa(min(search.Limit-s.Events, clientPage)))
 		target.RawQuery = parameters.Encode()
 		entries, header, err := getPage(ctx, target)
 		if err != nil {
-			return a, err
+			return s, err
 		}
 
 		// Filter here too, because the earliest releases silently ignore unknown filters. Later releases refuse them.
 		entries = slices.DeleteFunc(entries, func(e *audit.Entry) bool { return !query.Matches(e) })
-		a = readAnswer(header, a.Events+len(entries))
-		if err := found(entries, a); err != nil {
-			return a, err
+		s = readSummary(header, s.Events+len(entries))
+		if err := found(entries, s); err != nil {
+			return s, err
 		}
 
-		if a.Incomplete != "" && a.Coverage == "" && !a.More { // the gateway couldn't read the history
-			return a, fmt.Errorf("attempts at other gateways may be missing: %s", a.Incomplete)
+		if s.Incomplete != "" && s.Coverage == "" && !s.More { // the gateway couldn't read the history
+			return s, fmt.Errorf("attempts at other gateways may be missing: %s", s.Incomplete)
 		}
-		if !a.More || a.Events >= q.Limit {
+		if !s.More || s.Events >= search.Limit {
 			if lacksLockForm(query, header) {
-				a.Omitted = strings.TrimSpace(a.Omitted + " " + onlyOneLockForm)
+				s.Omitted = strings.TrimSpace(s.Omitted + " " + onlyOneLockForm)
 			}
-			a.Omitted = addOnce(a.Omitted, OmittedByMasking(query)) // 0.17.0 masks names but doesn't add this note itself
-			return a, nil
+			s.Omitted = addOnce(s.Omitted, OmittedByMasking(query)) // 0.17.0 masks names but doesn't add this note itself
+			return s, nil
 		}
 
 		parameters.Set("cursor", header.Get(headerCursor))
@@ -112,11 +112,11 @@ func lacksLockForm(q audit.Query, response http.Header) bool {
 	return hasTwoLockForms(q) && response.Get(headerLockForms) == ""
 }
 
-func readAnswer(header http.Header, events int) Answer {
+func readSummary(header http.Header, events int) SearchSummary {
 	next, _ := parseCursor(header.Get(headerCursor))                  // the gateway refuses an invalid cursor on the next request
 	dropped, _ := strconv.Atoi(header.Get(headerDropped))             // 0 if it's missing
 	expired, _ := time.Parse(time.RFC3339, header.Get(headerExpired)) // zero if it's missing
-	return Answer{
+	return SearchSummary{
 		Expired:    expired,
 		Events:     events,
 		More:       header.Get(headerCursor) != "",

@@ -31,7 +31,7 @@ type Coverage struct {
 	removed map[audit.Class]time.Time // for each class, the time up to which events were removed early
 	cutoff  time.Time                 // events before this time have aged out; zero if unknown
 	expired []audit.Class             // classes that had events older than cutoff
-	silent  []history.Silence         // gateways that stopped writing without a clean shutdown
+	silent  []history.SilentGateway   // gateways that stopped writing without a clean shutdown
 }
 
 // lossReporter is implemented by histories that track losses not reported by any Gap event.
@@ -227,7 +227,7 @@ func (c Coverage) removals(since time.Time, classes []audit.Class) string {
 	return strings.Join(parts, ", ")
 }
 
-func silenceText(silent []history.Silence) string {
+func silenceText(silent []history.SilentGateway) string {
 	text := fmt.Sprintf("Gateway %s has crashed or can't write to the history, so its events after %s may be missing",
 		silent[0].Gateway, timeText(silent[0].LastWrite))
 	if len(silent) > 1 {

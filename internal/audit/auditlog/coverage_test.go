@@ -33,7 +33,7 @@ func TestCoverage_NamesEachLossInItsTime(t *testing.T) {
 		now := time.Now()
 		for want, losses := range map[string]history.Losses{
 			"At least 3 events were dropped": {Unreported: 3},
-			"Gateway host-7 has crashed":     {Silent: []history.Silence{{Gateway: "host-7", Due: now}}},
+			"Gateway host-7 has crashed":     {Silent: []history.SilentGateway{{Gateway: "host-7", Due: now}}},
 			"renewals up to 00:00:00 UTC":    {Removed: map[audit.Class]time.Time{audit.Renewal: now}},
 		} {
 			c, err := share(t, &lossy{losses: losses}, io.Discard).Coverage(t.Context())

@@ -51,7 +51,7 @@ func (s Search) RecentFailures(ctx context.Context) (string, error) {
 		return "", err
 	}
 	isIncomplete := coverage.Incomplete(q, audit.Page{}) != "" || !coverage.ExpiredFor(q).IsZero()
-	return failures.Sentence(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsOfOneGateway: !coverage.Shared}), nil
+	return failures.Sentence(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsSingleGateway: !coverage.Shared}), nil
 }
 
 // readFailures calls add with the most recent events that match q. If it hits a limit, it returns the position where it stopped.

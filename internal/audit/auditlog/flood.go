@@ -32,12 +32,12 @@ const (
 //
 // The zero Flood represents lock requests from callers without permission to use locks.
 type Flood struct {
-	Operation string
-	ProjectID string
-	Status    int
-	OverQuota bool // refused by a quota; false for a public credential that all visitors share
-	KnownKey  bool // refused by the gateway, but the credential's owner is known
-	BrokeOff  bool // the events are interrupted responses rather than new requests
+	Operation   string
+	ProjectID   string
+	Status      int
+	OverQuota   bool // refused by a quota; false for a public credential that all visitors share
+	KnownKey    bool // refused by the gateway, but the credential's owner is known
+	Interrupted bool // the events are interrupted responses rather than new requests
 
 	EndedBy string // which side ended the streams; set only for end events
 
@@ -66,10 +66,10 @@ type floodCount struct {
 	callers  map[Caller]int // event count per caller
 }
 
-// Choose counts a request and returns the destinations that should record it individually. The other destinations only
+// ChooseDestination counts a request and returns the destinations that should record it individually. The other destinations only
 // count it in a summary. The least parameter is the narrowest acceptable result: LogOnly if the audit log must have the
 // request even during a flood, and Nowhere otherwise.
-func (l *Log) Choose(flood Flood, caller Caller, least Destination) Destination {
+func (l *Log) ChooseDestination(flood Flood, caller Caller, least Destination) Destination {
 	f := &l.floods
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -162,7 +162,7 @@ func (l *Log) summary(flood Flood, requests int64) *audit.Entry {
 		ProjectID: flood.ProjectID, Operation: flood.Operation, Status: flood.Status, EndedBy: flood.EndedBy,
 	}
 
-	if flood.BrokeOff {
+	if flood.Interrupted {
 		summary.Code = eventcode.Incomplete
 	}
 	if flood.logged {
@@ -175,10 +175,10 @@ func (f Flood) describe() string {
 	switch {
 	case f == Flood{}:
 		return "requests without permission to use locks"
-	case f.BrokeOff:
+	case f.Interrupted:
 		return fmt.Sprintf("responses with status %d broke off", f.Status)
 	case f.EndedBy != "":
-		return "streams were ended by " + eventcode.Ender(f.EndedBy)
+		return "streams were ended by " + eventcode.DescribeEndedBy(f.EndedBy)
 	case f.anonymous:
 		return fmt.Sprintf("requests without a credential and with status %d", f.Status)
 	case f.Operation == "":

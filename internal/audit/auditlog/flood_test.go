@@ -18,7 +18,7 @@ func TestFlood_IsSummarized(t *testing.T) {
 		a := New(out, Config{Gateway: "test", Keep: InMemory().Add})
 		flood := func(requests int) (lines int) {
 			for range requests {
-				if a.Choose(Flood{}, Caller{}, Nowhere) == Everywhere {
+				if a.ChooseDestination(Flood{}, Caller{}, Nowhere) == Everywhere {
 					lines++
 				}
 			}
@@ -47,7 +47,7 @@ func TestFlood_GivesEachCallerItsFirstEventsWithinBounds(t *testing.T) {
 		defer a.Close(t.Context()) //nolint:errcheck // can't fail without a file
 		send := func(project, user, requests int) (events int) {
 			for range requests {
-				if a.Choose(Flood{ProjectID: strconv.Itoa(project)}, Caller{UserID: strconv.Itoa(user)}, Nowhere) == Everywhere {
+				if a.ChooseDestination(Flood{ProjectID: strconv.Itoa(project)}, Caller{UserID: strconv.Itoa(user)}, Nowhere) == Everywhere {
 					events++
 				}
 			}
@@ -86,7 +86,7 @@ func TestFlood_OverQuotaGetsMoreEventsWithinTheGatewaysBound(t *testing.T) {
 			all := 0
 			for project := range events {
 				for range 2 * quotaEvents {
-					if a.Choose(Flood{ProjectID: strconv.Itoa(project), OverQuota: true}, Caller{}, Nowhere) == Everywhere {
+					if a.ChooseDestination(Flood{ProjectID: strconv.Itoa(project), OverQuota: true}, Caller{}, Nowhere) == Everywhere {
 						events[project]++
 						all++
 					}
@@ -137,7 +137,7 @@ func TestFlood_KnownKeyGetsMoreLinesButNoMoreEvents(t *testing.T) {
 			for project := range c.projects {
 				flood := Flood{ProjectID: strconv.Itoa(project), Status: 403, KnownKey: true}
 				for range sent {
-					a.AddTo(a.Choose(flood, Caller{}, c.least), audit.Event{Status: 403})
+					a.AddTo(a.ChooseDestination(flood, Caller{}, c.least), audit.Event{Status: 403})
 				}
 			}
 			if err := a.Close(t.Context()); err != nil {

@@ -82,18 +82,18 @@ func MaskNames(e *audit.Event) {
 // gets only the first ones from each project plus a summary, so that one project can't evict everyone else's events.
 func (l *Log) AddOverQuota(e audit.Event, caller Caller) {
 	flood := Flood{ProjectID: e.ProjectID, Status: e.Status, OverQuota: true, logged: true}
-	l.AddTo(l.Choose(flood, caller, LogOnly), e)
+	l.AddTo(l.ChooseDestination(flood, caller, LogOnly), e)
 }
 
 // AddAnonymous is like AddOverQuota but for requests without a credential, which aren't subject to any quota. It
 // returns where the event was recorded.
 func (l *Log) AddAnonymous(e audit.Event, caller Caller) Destination {
 	flood := Flood{
-		Operation: e.Operation, Status: e.Status, BrokeOff: e.Code == eventcode.Incomplete, EndedBy: e.EndedBy,
+		Operation: e.Operation, Status: e.Status, Interrupted: e.Code == eventcode.Incomplete, EndedBy: e.EndedBy,
 		logged: true, anonymous: true,
 	}
 
-	destination := l.Choose(flood, caller, LogOnly)
+	destination := l.ChooseDestination(flood, caller, LogOnly)
 	l.AddTo(destination, e)
 	return destination
 }

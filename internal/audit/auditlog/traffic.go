@@ -44,22 +44,22 @@ func WithTrafficSpan(filters url.Values, tried report.Limit, now time.Time) (url
 // defaultStart returns a report's start time when "since" isn't given. When simulating a limit with a long period, it
 // starts on a window boundary, because reading a partial window would undercount refusals.
 func defaultStart(until time.Time, tried report.Limit) time.Time {
-	if tried.LeastSpan() <= TrafficSpan {
+	if tried.MinSpan() <= TrafficSpan {
 		return until.Add(-TrafficSpan)
 	}
-	return until.Add(-tried.LeastSpan()).Truncate(tried.Period())
+	return until.Add(-tried.MinSpan()).Truncate(tried.Period())
 }
 
-// AskTraffic fetches the events needed for a report and calls found with each page, newest first. The pages include
+// FetchTraffic fetches the events needed for a report and calls found with each page, newest first. The pages include
 // events that don't match filters, so the report must filter them itself. filters must include "since" and "until".
-func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found func([]*audit.Entry, Answer)) (report.Source, error) {
-	q := Question{Admin: admin, Filters: url.Values{}, Limit: math.MaxInt}
+func FetchTraffic(ctx context.Context, admin *url.URL, filters url.Values, found func([]*audit.Entry, SearchSummary)) (report.Source, error) {
+	search := RemoteSearch{Admin: admin, Filters: url.Values{}, Limit: math.MaxInt}
 	for _, name := range []string{"project", "status", "since", "until"} { // see report.WithoutDetails
 		if filters.Has(name) {
-			q.Filters.Set(name, filters.Get(name))
+			search.Filters.Set(name, filters.Get(name))
 		}
 	}
-	query, err := q.Query()
+	query, err := search.Query()
 	if err != nil {
 		return report.Source{}, err
 	}
@@ -67,21 +67,21 @@ func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found f
 	// Find out the gateway's GATEWAY_AUDIT_FORWARDED setting with a separate request. The main search may be limited to
 	// errors, and then its response wouldn't say that successes aren't recorded.
 	source := report.Source{End: query.Until}
-	if source.Omits, err = askSetting(ctx, &q); err != nil {
+	if source.Omits, err = fetchForwardedSetting(ctx, &search); err != nil {
 		return source, err
 	}
 	source.OmitsAll = source.Omits == omitsForwarded
-	source.LacksEndEvents = !q.Filters.Has("class")
+	source.LacksEndEvents = !search.Filters.Has("class")
 
 	var incomplete string
-	answer, err := q.Ask(ctx, func(page []*audit.Entry, soFar Answer) error {
+	summary, err := search.Run(ctx, func(page []*audit.Entry, soFar SearchSummary) error {
 		incomplete = cmp.Or(soFar.Incomplete, incomplete) // an older page also reports the losses of all newer pages
 		found(page, soFar)
 		return nil
 	})
-	source.Losses = trafficLosses(incomplete, answer.Expired, !strings.Contains(answer.Coverage, onlyMemory))
-	if isOf090 := source.LacksEndEvents && !q.Filters.Has("operation"); isOf090 && answer.Short && len(source.Losses) == 0 { // 0.9.0 doesn't report expiry
-		source.Losses = []string{"If there were earlier events, they're only in the log files. " + answer.Coverage}
+	source.Losses = trafficLosses(incomplete, summary.Expired, !strings.Contains(summary.Coverage, onlyMemory))
+	if isOf090 := source.LacksEndEvents && !search.Filters.Has("operation"); isOf090 && summary.Short && len(source.Losses) == 0 { // 0.9.0 doesn't report expiry
+		source.Losses = []string{"If there were earlier events, they're only in the log files. " + summary.Coverage}
 	}
 	return source, err
 }
@@ -90,23 +90,23 @@ func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found f
 // 0.12.0 doesn't support "class", and 0.9.0 doesn't support "operation".
 var trafficSelectors = []url.Values{{"class": {string(audit.Forwarded)}}, {"operation": {audit.Forward}}, {}}
 
-// askSetting returns the gateway's note about which forwarded requests it doesn't record. It also adds to q the first
+// fetchForwardedSetting returns the gateway's note about which forwarded requests it doesn't record. It also adds to q the first
 // of trafficSelectors that the gateway supports.
-func askSetting(ctx context.Context, q *Question) (omits string, err error) {
-	ignore := func([]*audit.Entry, Answer) error { return nil }
+func fetchForwardedSetting(ctx context.Context, search *RemoteSearch) (omits string, err error) {
+	ignore := func([]*audit.Entry, SearchSummary) error { return nil }
 
-	var answer Answer
+	var summary SearchSummary
 	for _, selector := range trafficSelectors {
-		probe := Question{Admin: q.Admin, Filters: url.Values{"since": {"1s"}}, Limit: 1}
+		probe := RemoteSearch{Admin: search.Admin, Filters: url.Values{"since": {"1s"}}, Limit: 1}
 		maps.Copy(probe.Filters, selector)
 
-		answer, err = probe.Ask(ctx, ignore)
+		summary, err = probe.Run(ctx, ignore)
 		if isUnknown := err != nil && strings.Contains(err.Error(), `" is not a parameter`); !isUnknown {
-			maps.Copy(q.Filters, selector)
+			maps.Copy(search.Filters, selector)
 			break
 		}
 	}
-	return settingIn(answer.Omitted), err
+	return settingIn(summary.Omitted), err
 }
 
 // settingIn extracts the sentence about GATEWAY_AUDIT_FORWARDED from omitted. It returns "" if there is none.
@@ -127,7 +127,7 @@ const (
 	trafficPage = 15_000 // maximum number of events in memory at a time
 )
 
-// ReadTraffic is like AskTraffic but reads the archive directly and calls add with each event. It stops fetching pages
+// ReadTraffic is like FetchTraffic but reads the archive directly and calls add with each event. It stops fetching pages
 // once the time limit passes, in which case the returned Source says how far back it got.
 func (s Search) ReadTraffic(ctx context.Context, filter audit.Query, limit time.Duration, add func(*audit.Entry)) (report.Source, error) {
 	q := report.WithoutDetails(filter)

@@ -37,7 +37,7 @@ func maskedLockOf(q audit.Query) maskedLock {
 	}
 
 	return maskedLock{
-		anyID: append([]byte(field), startText(mask.CommonStart(name)+"{")...),
+		anyID: append([]byte(field), startText(mask.PrefixBeforeCredential(name)+"{")...),
 		ownID: append([]byte(field), startText(name)...),
 	}
 }

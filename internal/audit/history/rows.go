@@ -9,11 +9,11 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// RowsSuffix is appended to a local store's path to name the file that holds its usage data and lists.
-const RowsSuffix = ".usage"
+// UsageFileSuffix is appended to a local store's path to name the file that holds its usage data and lists.
+const UsageFileSuffix = ".usage"
 
-// Host is a Storage that also holds usage data and lists. They share its connections and are closed with it.
-type Host interface {
+// UsageAndListsStorage is a Storage that also holds usage data and lists. They share its connections and are closed with it.
+type UsageAndListsStorage interface {
 	Usage() usage.Storage
 	Lists() lists.Storage
 }
@@ -32,8 +32,8 @@ func OpenToRead(keeper audit.Keeper) (audit.History, error) {
 	return keeper.OpenHistory(audit.Retention{})
 }
 
-// Rows gives access to the usage data and lists stored alongside a history.
-type Rows struct {
+// UsageAndLists gives access to the usage data and lists stored alongside a history.
+type UsageAndLists struct {
 	Usage      usage.Storage
 	UsageSpace func() usage.SpaceLimits // returns the space available for usage data, as of the history's last write
 	Lists      lists.Storage
@@ -41,7 +41,9 @@ type Rows struct {
 }
 
 // UsageLocation returns the two storages that the usage package needs.
-func (r Rows) UsageLocation() usage.Location { return usage.Location{Usage: r.Usage, Lists: r.Lists} }
+func (r UsageAndLists) UsageLocation() usage.Location {
+	return usage.Location{Usage: r.Usage, Lists: r.Lists}
+}
 
 // Space for usage data, in bytes. In a database, hourly totals get at least minHourBytes. The other two constants limit
 // hourly and daily totals when they're kept in the gateway's memory.
@@ -51,16 +53,16 @@ const (
 	memoryDayBytes  = 32 << 20
 )
 
-// RowsBeside returns the rows stored alongside a history. If the history is nil or comes from another package, it
+// UsageAndListsOf returns the rows stored alongside a history. If the history is nil or comes from another package, it
 // returns in-memory rows.
-func RowsBeside(of audit.History) Rows {
+func UsageAndListsOf(of audit.History) UsageAndLists {
 	if h, ok := of.(*History); ok {
-		if host, ok := h.storage.(Host); ok {
-			return Rows{Usage: host.Usage(), UsageSpace: h.usageSpace.get, Lists: host.Lists(), Shared: true}
+		if storage, ok := h.storage.(UsageAndListsStorage); ok {
+			return UsageAndLists{Usage: storage.Usage(), UsageSpace: h.usageSpace.get, Lists: storage.Lists(), Shared: true}
 		}
 	}
 	space := usage.SpaceLimits{HourBytes: memoryHourBytes, DayBytes: memoryDayBytes}
-	return Rows{Usage: usage.InMemory(), UsageSpace: func() usage.SpaceLimits { return space }, Lists: lists.InMemory()}
+	return UsageAndLists{Usage: usage.InMemory(), UsageSpace: func() usage.SpaceLimits { return space }, Lists: lists.InMemory()}
 }
 
 // usageSpace passes the database's free space from the history to the usage package. The Storage reports each sign of a

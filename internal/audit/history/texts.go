@@ -15,7 +15,7 @@ import (
 // search is much faster than parsing each line.
 func requiredTexts(q audit.Query) (texts [][]byte) {
 	starts := []string{
-		q.ProxyRequestID, q.UserID, mask.CommonStart(q.LockKey), mask.CommonStart(q.LockPrefix), q.PathPrefix, q.KeyID, q.ProjectID,
+		q.ProxyRequestID, q.UserID, mask.PrefixBeforeCredential(q.LockKey), mask.PrefixBeforeCredential(q.LockPrefix), q.PathPrefix, q.KeyID, q.ProjectID,
 		q.Client, q.Upstream, q.Plan, q.Route, q.Operation,
 	}
 

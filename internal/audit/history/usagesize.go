@@ -24,9 +24,9 @@ type UsageSize struct {
 	MayLoseDays bool // true if the server is nearly full and usage is large enough that daily data may be evicted
 }
 
-// UsageSizeBeside returns the size of the usage data stored alongside a history, or the zero value if its Storage isn't
+// UsageSizeOf returns the size of the usage data stored alongside a history, or the zero value if its Storage isn't
 // a UsageSizer.
-func UsageSizeBeside(ctx context.Context, of audit.History) (UsageSize, error) {
+func UsageSizeOf(ctx context.Context, of audit.History) (UsageSize, error) {
 	if h, ok := of.(*History); ok {
 		if sizer, ok := h.storage.(UsageSizer); ok {
 			return sizer.UsageSize(ctx)

@@ -31,14 +31,14 @@ const (
 
 // Period is the interval during which one lease held a lock.
 type Period struct {
-	Fence    int64
-	Holder   string
-	Acquire  *audit.Entry // nil if the history doesn't have it
-	Start    time.Time
-	End      time.Time // zero while the lease lasts
-	OrLater  bool      // true if End is only a lower bound
-	Ending   Ending
-	Renewals []time.Time
+	Fence           int64
+	Holder          string
+	Acquire         *audit.Entry // nil if the history doesn't have it
+	Start           time.Time
+	End             time.Time // zero while the lease lasts
+	EndIsLowerBound bool      // true if End is only a lower bound
+	Ending          Ending
+	Renewals        []time.Time
 
 	lastSeen  time.Time // end of the latest request that saw the lease
 	expiresAt time.Time // latest known expiry
@@ -139,10 +139,10 @@ func (ev Evidence) conclude(p, next *Period) {
 	switch how := ev.ending(p, next); how {
 	case Expired, TakenOver:
 		p.finish(p.expiresAt, how)
-		p.OrLater = p.expiresAt.Before(ev.RenewalsSince)
+		p.EndIsLowerBound = p.expiresAt.Before(ev.RenewalsSince)
 	case Unknown, Unseen:
 		p.finish(p.lastSeen, how)
-		p.OrLater = true
+		p.EndIsLowerBound = true
 	case NotEnded, Released, Freed:
 	}
 }

@@ -13,10 +13,10 @@ import (
 // DefaultMaxRows is the default row limit for a report or trial.
 const DefaultMaxRows = 100_000
 
-// Question specifies which events a report covers and how they're grouped.
-type Question struct {
+// Spec specifies which events a report covers and how they're grouped.
+type Spec struct {
 	Filter   audit.Query
-	By       By
+	By       Dimension
 	MaxRows  int  // rows beyond this limit are combined into one; 0 means DefaultMaxRows
 	HasChart bool // true if [Report.Minutes] is needed regardless of By
 
@@ -25,16 +25,16 @@ type Question struct {
 
 // hidesUnknownPaths reports whether requests for paths that might not exist, such as 404s, are collapsed into one row.
 // They stay separate if the user filters by status or sender, since that user is probably looking for such errors.
-func (q *Question) hidesUnknownPaths() bool {
-	f := &q.Filter
-	hasSenderFilter := q.HasProject || cmp.Or(f.ProjectID, f.KeyID, f.UserID, f.Client) != ""
+func (spec *Spec) hidesUnknownPaths() bool {
+	f := &spec.Filter
+	hasSenderFilter := spec.HasProject || cmp.Or(f.ProjectID, f.KeyID, f.UserID, f.Client) != ""
 	return f.Status == 0 && !hasSenderFilter
 }
 
 // Builder aggregates events into a Report. It isn't safe for concurrent use.
 type Builder struct {
-	question Question
-	reading  reading
+	spec    Spec
+	matcher eventMatcher
 
 	rows      map[Label]*tally
 	endpoints *endpoint.Finder[tally]
@@ -51,17 +51,17 @@ type Builder struct {
 }
 
 // NewBuilder returns an empty Builder.
-func NewBuilder(q Question) *Builder {
-	q.MaxRows = cmp.Or(q.MaxRows, DefaultMaxRows)
+func NewBuilder(spec Spec) *Builder {
+	spec.MaxRows = cmp.Or(spec.MaxRows, DefaultMaxRows)
 	return &Builder{
-		question: q, reading: newReading(q.Filter, q.By == ByPlan),
-		rows: map[Label]*tally{}, endpoints: endpoint.NewFinder(q.MaxRows, (*tally).merge), minutes: map[int32]*tally{},
+		spec: spec, matcher: newEventMatcher(spec.Filter, spec.By == ByPlan),
+		rows: map[Label]*tally{}, endpoints: endpoint.NewFinder(spec.MaxRows, (*tally).merge), minutes: map[int32]*tally{},
 	}
 }
 
 // Add counts an event if it concerns forwarded requests and matches the filters. It doesn't retain the event.
 func (b *Builder) Add(entry *audit.Entry) {
-	verdict := b.reading.check(entry)
+	verdict := b.matcher.check(entry)
 	if verdict == excluded {
 		return
 	}
@@ -75,7 +75,7 @@ func (b *Builder) Add(entry *audit.Entry) {
 	}
 
 	b.rowOf(e).add(e)
-	if b.question.HasChart && b.question.By != ByMinute && !isEndEvent(e) {
+	if b.spec.HasChart && b.spec.By != ByMinute && !isEndEvent(e) {
 		if minute := b.minuteOf(e); minute != nil {
 			minute.add(e)
 		} else {
@@ -93,7 +93,7 @@ func (b *Builder) noteSummary(e *audit.Event, v verdict) {
 	}
 
 	switch {
-	case isSampled(e) && !brokeOff(e):
+	case isSampled(e) && !isInterrupted(e):
 		b.sampled += e.Requests
 	case v == undecided:
 		b.unfiltered += e.Requests
@@ -106,21 +106,21 @@ func (b *Builder) noteSummary(e *audit.Event, v verdict) {
 
 // rowOf returns the row that e belongs to.
 func (b *Builder) rowOf(e *audit.Event) *tally {
-	q := &b.question
+	spec := &b.spec
 
 	var row *tally
 	switch {
-	case isSummary(e) && !q.By.takesSummaries():
+	case isSummary(e) && !spec.By.takesSummaries():
 		row = b.row(noDetails)
-	case q.By == ByMinute:
+	case spec.By == ByMinute:
 		row = b.minuteOf(e)
-	case q.By != ByEndpoint:
-		row = b.row(q.By.label(e))
-	case q.Filter.Endpoint != "": // use the filter's name, since the matches may be too few to infer {name} from
-		row = b.row(Label{Name: q.Filter.Endpoint})
+	case spec.By != ByEndpoint:
+		row = b.row(spec.By.label(e))
+	case spec.Filter.Endpoint != "": // use the filter's name, since the matches may be too few to infer {name} from
+		row = b.row(Label{Name: spec.Filter.Endpoint})
 	default:
 		request := endpoint.Request{Method: e.Method, Path: e.Path, Route: e.Route}
-		row = b.endpoints.Row(request, isSuspect(e) && q.hidesUnknownPaths())
+		row = b.endpoints.Row(request, isSuspect(e) && spec.hidesUnknownPaths())
 	}
 
 	if row == nil {
@@ -132,7 +132,7 @@ func (b *Builder) rowOf(e *audit.Event) *tally {
 // row returns the row for l, or nil if creating it would exceed MaxRows. Special rows like "(none)" are exempt from the limit.
 func (b *Builder) row(l Label) *tally {
 	row := b.rows[l]
-	if row == nil && (len(b.rows) < b.question.MaxRows || l.IsRemark) {
+	if row == nil && (len(b.rows) < b.spec.MaxRows || l.IsRemark) {
 		row = &tally{}
 		b.rows[l.clone()] = row
 	}
@@ -142,7 +142,7 @@ func (b *Builder) row(l Label) *tally {
 // minuteOf returns the row for e's minute, or nil if creating it would exceed MaxRows.
 func (b *Builder) minuteOf(e *audit.Event) *tally {
 	minute := minuteOf(e)
-	if b.minutes[minute] == nil && len(b.minutes) < b.question.MaxRows {
+	if b.minutes[minute] == nil && len(b.minutes) < b.spec.MaxRows {
 		b.minutes[minute] = &tally{}
 	}
 	return b.minutes[minute]
@@ -159,11 +159,11 @@ func (b *Builder) Report(source Source) *Report {
 	}
 
 	r := &Report{
-		By: b.question.By, Caveats: b.caveats(source, found.UnknownIsVague),
-		rows: b.rows, minutes: b.minutes, start: cmp.Or(source.ReadBackTo, b.question.Filter.Since), end: source.End,
+		By: b.spec.By, Caveats: b.caveats(source, found.UnknownIsVague),
+		rows: b.rows, minutes: b.minutes, start: cmp.Or(source.ReadBackTo, b.spec.Filter.Since), end: source.End,
 		isTruncated:  !source.ReadBackTo.IsZero(),
-		hasSuccesses: b.reading.omits(source) == "", hasStatusFilter: b.question.Filter.Status != 0,
-		hasSampled: b.sampled > 0, countsSampled: !NeedsDetails(b.question.Filter),
+		hasSuccesses: b.matcher.omits(source) == "", hasStatusFilter: b.spec.Filter.Status != 0,
+		hasSampled: b.sampled > 0, countsSampled: !NeedsDetails(b.spec.Filter),
 	}
 
 	for _, row := range b.rows {
@@ -189,17 +189,17 @@ func (b *Builder) caveats(source Source, unknownIsVague bool) (all []string) {
 		}
 	}
 
-	omits := b.reading.omits(source)
+	omits := b.matcher.omits(source)
 	addIf(source.OmitsAll, "%s", omits)
 	addIf(omits != "" && !source.OmitsAll, "%s Until then, there are only counts of errors, and no latencies, shares or peaks.", omits)
-	all = append(all, b.reading.successes.caveats(source)...)
+	all = append(all, b.matcher.successes.caveats(source)...)
 	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", humanize.Quantity(b.sampled, "request"), UseTheLog)
 	all = slices.Concat(all, source.Losses)
 
 	addIf(b.unfiltered > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", humanize.Quantity(b.unfiltered, "request"))
 	addIf(b.unfilteredStreams > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", humanize.Quantity(b.unfilteredStreams, "stream"))
 	addIf(b.disconnected > 0, "In a flood, the client disconnected during %s. The summaries have no times, so these may have failed too.", humanize.Quantity(b.disconnected, "request"))
-	addIf(b.reading.withoutPlan > 0, "%s", b.reading.withoutPlanText())
+	addIf(b.matcher.withoutPlan > 0, "%s", b.matcher.withoutPlanText())
 	addIf(b.rows[furtherRows] != nil, "There are too many rows, so the rest are grouped under %s. Add a filter.", furtherRows.Name)
 	addIf(b.isChartTruncated, "There are too many minutes, so the charts leave some out. Choose a shorter time range.")
 	addIf(unknownIsVague, "There are too many unknown paths, so %s may have errors of known endpoints. Add a filter.", unknownPaths.Name)

@@ -8,35 +8,35 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// By is the dimension by which a report groups requests.
-type By string
+// Dimension is the dimension by which a report groups requests.
+type Dimension string
 
 // The supported dimensions.
 const (
-	ByEndpoint By = "endpoint"
-	ByRoute    By = "route"
-	ByProject  By = "project"
-	ByPlan     By = "plan"
-	ByKey      By = "key"
-	ByUser     By = "user"
-	ByClient   By = "client"
-	ByAgent    By = "agent"
-	ByUpstream By = "upstream"
-	ByStatus   By = "status"
-	ByMinute   By = "minute"
+	ByEndpoint Dimension = "endpoint"
+	ByRoute    Dimension = "route"
+	ByProject  Dimension = "project"
+	ByPlan     Dimension = "plan"
+	ByKey      Dimension = "key"
+	ByUser     Dimension = "user"
+	ByClient   Dimension = "client"
+	ByAgent    Dimension = "agent"
+	ByUpstream Dimension = "upstream"
+	ByStatus   Dimension = "status"
+	ByMinute   Dimension = "minute"
 )
 
-// Bys lists the dimensions, starting with the default.
-var Bys = []By{ByEndpoint, ByRoute, ByProject, ByPlan, ByKey, ByUser, ByClient, ByAgent, ByUpstream, ByStatus, ByMinute}
+// Dimensions lists the dimensions, starting with the default.
+var Dimensions = []Dimension{ByEndpoint, ByRoute, ByProject, ByPlan, ByKey, ByUser, ByClient, ByAgent, ByUpstream, ByStatus, ByMinute}
 
 // HasProject reports whether each row belongs to a project.
-func (by By) HasProject() bool { return by == ByProject || by == ByKey || by == ByUser }
+func (by Dimension) HasProject() bool { return by == ByProject || by == ByKey || by == ByUser }
 
 // takesSummaries reports whether a flood summary has enough detail to be grouped by this dimension.
-func (by By) takesSummaries() bool { return by == ByProject || by == ByStatus || by == ByMinute }
+func (by Dimension) takesSummaries() bool { return by == ByProject || by == ByStatus || by == ByMinute }
 
 // needsCredential reports whether this dimension applies only to requests with a credential.
-func (by By) needsCredential() bool { return by.HasProject() || by == ByPlan }
+func (by Dimension) needsCredential() bool { return by.HasProject() || by == ByPlan }
 
 // MinuteLayout is the time layout for the names of minute rows, in UTC. The since and until filters also accept it.
 const MinuteLayout = "2006-01-02 15:04"
@@ -61,7 +61,7 @@ func (l Label) clone() Label {
 
 // label returns the label of e's row. It doesn't support ByEndpoint, because endpoints aren't known until all events
 // have been read.
-func (by By) label(e *audit.Event) Label {
+func (by Dimension) label(e *audit.Event) Label {
 	l := Label{Name: by.value(e)}
 	switch {
 	case l.Name == "":
@@ -72,7 +72,7 @@ func (by By) label(e *audit.Event) Label {
 	return l
 }
 
-func (by By) value(e *audit.Event) string {
+func (by Dimension) value(e *audit.Event) string {
 	switch by {
 	case ByRoute:
 		return e.Route

@@ -38,7 +38,7 @@ func NewFailures(ignoredRoutes map[string]bool) *Failures {
 // Add counts an event if it describes failed requests.
 func (f *Failures) Add(entry *audit.Entry) {
 	switch e := &entry.Event; {
-	case e.Operation != audit.Forward, brokeOff(e), f.ignoredRoutes[e.Route]:
+	case e.Operation != audit.Forward, isInterrupted(e), f.ignoredRoutes[e.Route]:
 	case isSummary(e):
 		f.addSummary(e)
 	case hasFailed(e):
@@ -63,9 +63,9 @@ func (f *Failures) addSummary(e *audit.Event) {
 
 // SearchedEvents describes the events that a Failures was given.
 type SearchedEvents struct {
-	Span           time.Duration // how far back from now the search went
-	IsIncomplete   bool          // true if some events may be missing
-	IsOfOneGateway bool
+	Span            time.Duration // how far back from now the search went
+	IsIncomplete    bool          // true if some events may be missing
+	IsSingleGateway bool
 }
 
 // Sentence returns text like "In the last 5 minutes, 148 requests failed; 140 of them were POST /pay.", or "" if only a
@@ -77,7 +77,7 @@ func (f *Failures) Sentence(s SearchedEvents) string {
 
 	lacksRequests := f.lacksRequests || s.IsIncomplete
 	text := fmt.Sprintf("In the last %s, %s requests failed", lengthText(s.Span), countText(f.total, lacksRequests))
-	if s.IsOfOneGateway {
+	if s.IsSingleGateway {
 		text += " at this gateway"
 	}
 

@@ -69,8 +69,8 @@ func (l Limit) String() string { return fmt.Sprintf("%s=%d", l.Field, l.Number) 
 // Period returns the length of the limit's windows. It's 0 for the zero Limit.
 func (l Limit) Period() time.Duration { return limitdef.Of(l.Field).Period }
 
-// LeastSpan returns the minimum time range for a trial: two windows, because a shorter range might not contain a complete one.
-func (l Limit) LeastSpan() time.Duration { return 2 * l.Period() }
+// MinSpan returns the minimum time range for a trial: two windows, because a shorter range might not contain a complete one.
+func (l Limit) MinSpan() time.Duration { return 2 * l.Period() }
 
 // IsPerMinute reports whether the limit uses one-minute windows.
 func (l Limit) IsPerMinute() bool { return l.Period() == time.Minute }

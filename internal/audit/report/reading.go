@@ -44,8 +44,8 @@ func WithoutDetails(q audit.Query) audit.Query {
 	return audit.Query{Classes: []audit.Class{audit.Forwarded}, ProjectID: q.ProjectID, Status: q.Status, Since: q.Since, Until: q.Until}
 }
 
-// reading filters events and tracks what information they're missing.
-type reading struct {
+// eventMatcher filters events and tracks what information they're missing.
+type eventMatcher struct {
 	filter, forSummaries audit.Query
 	needsPlan            bool
 	successes            successes
@@ -53,8 +53,8 @@ type reading struct {
 	withoutPlan int64 // number of 0.9.0 events that might match, but whose plan is unknown
 }
 
-func newReading(filter audit.Query, byPlan bool) reading {
-	return reading{
+func newEventMatcher(filter audit.Query, byPlan bool) eventMatcher {
+	return eventMatcher{
 		filter: filter, forSummaries: WithoutDetails(filter), needsPlan: byPlan || filter.Plan != "",
 		successes: successes{span: audit.Query{Since: filter.Since, Until: filter.Until}},
 	}
@@ -69,9 +69,9 @@ const (
 	undecided // a summary that doesn't have the field that a filter tests
 )
 
-func (r *reading) check(e *audit.Entry) verdict {
+func (m *eventMatcher) check(e *audit.Entry) verdict {
 	if e.Begins == audit.Forward {
-		r.successes.noteFirstLine(e)
+		m.successes.noteFirstLine(e)
 	}
 	isRequest := e.Operation == audit.Forward
 	isStream := isEndEvent(&e.Event) && endsStream(&e.Event)
@@ -79,47 +79,47 @@ func (r *reading) check(e *audit.Entry) verdict {
 		return excluded
 	}
 	if isSummary(&e.Event) {
-		return r.checkSummary(e)
+		return m.checkSummary(e)
 	}
 
 	if isRequest { // a stream doesn't prove that successes are recorded: the "errors" setting records some too
-		r.successes.note(e)
+		m.successes.note(e)
 	}
-	if r.needsPlan && predatesPlans(&e.Event) && e.ProjectID != "" {
-		anyPlan := r.filter
+	if m.needsPlan && predatesPlans(&e.Event) && e.ProjectID != "" {
+		anyPlan := m.filter
 		anyPlan.Plan = ""
 		if anyPlan.Matches(e) {
-			r.withoutPlan++
+			m.withoutPlan++
 		}
 	}
 
-	if r.filter.Matches(e) {
+	if m.filter.Matches(e) {
 		return selected
 	}
 	return excluded
 }
 
-func (r *reading) checkSummary(e *audit.Entry) verdict {
-	needsCredential := cmp.Or(r.filter.UserID, r.filter.KeyID, r.filter.Plan) != ""
+func (m *eventMatcher) checkSummary(e *audit.Entry) verdict {
+	needsCredential := cmp.Or(m.filter.UserID, m.filter.KeyID, m.filter.Plan) != ""
 	switch {
-	case !r.forSummaries.Matches(e), needsCredential && isSampled(&e.Event):
+	case !m.forSummaries.Matches(e), needsCredential && isSampled(&e.Event):
 		return excluded
-	case NeedsDetails(r.filter):
+	case NeedsDetails(m.filter):
 		return undecided
 	}
 	return selected
 }
 
 // omits returns an explanation if successes weren't recorded, or "" otherwise.
-func (r *reading) omits(source Source) string {
-	if source.IsFiles && !source.MissesSpan && !r.successes.hasAny {
+func (m *eventMatcher) omits(source Source) string {
+	if source.IsFiles && !source.MissesSpan && !m.successes.hasAny {
 		return "The files have no forwarded request that succeeded; to record those, set GATEWAY_AUDIT_FORWARDED=all."
 	}
 	return source.Omits
 }
 
-func (r *reading) withoutPlanText() string {
-	return fmt.Sprintf("The plan is unknown for %s that a gateway of 0.9.0 or before has recorded.", humanize.Quantity(r.withoutPlan, "request"))
+func (m *eventMatcher) withoutPlanText() string {
+	return fmt.Sprintf("The plan is unknown for %s that a gateway of 0.9.0 or before has recorded.", humanize.Quantity(m.withoutPlan, "request"))
 }
 
 // UseTheLog is the advice for events that the history lacks.

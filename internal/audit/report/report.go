@@ -11,7 +11,7 @@ import (
 
 // Report holds a Builder's results. It's immutable, so it's safe for concurrent use.
 type Report struct {
-	By      By
+	By      Dimension
 	Caveats []string // a sentence for each way in which the report is incomplete, most serious first
 
 	rows    map[Label]*tally
@@ -34,7 +34,7 @@ type Row struct {
 	Requests, Status4xx, Status5xx int64
 	Failed                         int64
 	FailedShare                    Share // the share of the row's requests that failed
-	BrokeOff                       int64 // number of responses interrupted after their headers
+	Interrupted                    int64 // number of responses interrupted after their headers
 
 	P50, P95, P99 MS // nearest-rank duration percentiles, accurate to 2%
 	OverheadP95   MS
@@ -95,13 +95,13 @@ type Table struct {
 
 // Columns specifies which columns to display. The others would be empty or redundant.
 type Columns struct {
-	Project  bool // the project of a key or a user
-	Results  bool // Other4xx and Failed
-	BrokeOff bool
-	Times    bool // P50, P95, OverheadP95 and TimeShare
-	Queue    bool
-	Peak     bool
-	Last     bool
+	Project     bool // the project of a key or a user
+	Results     bool // Other4xx and Failed
+	Interrupted bool
+	Times       bool // P50, P95, OverheadP95 and TimeShare
+	Queue       bool
+	Peak        bool
+	Last        bool
 }
 
 // Table returns up to limit rows in the given order. With ByMinute, it ignores both arguments and returns every minute
@@ -203,7 +203,7 @@ func (r *Report) rowAmongOthers(label Label, t *tally) Row {
 
 func (r *Report) row(label Label, t *tally) Row {
 	row := Row{
-		Label: label, Requests: t.requests, Status4xx: t.status4xx, Status5xx: t.status5xx, Failed: t.failed, BrokeOff: t.brokeOff,
+		Label: label, Requests: t.requests, Status4xx: t.status4xx, Status5xx: t.status5xx, Failed: t.failed, Interrupted: t.interrupted,
 		First: t.first, Last: t.last, Streams: r.streams(t.streams),
 
 		FailedShare: Unknown, TimeShare: Unknown, Peak: Unknown,
@@ -236,13 +236,13 @@ func (r *Report) row(label Label, t *tally) Row {
 
 func (r *Report) columns() Columns {
 	return Columns{
-		Project:  r.By == ByKey || r.By == ByUser,
-		Results:  r.By != ByStatus,
-		BrokeOff: r.total.brokeOff > 0,
-		Times:    r.hasSuccesses,
-		Queue:    r.hasSuccesses && len(r.total.waits.counts) > 0,
-		Peak:     r.hasSuccesses && r.By != ByMinute,
-		Last:     r.By != ByMinute,
+		Project:     r.By == ByKey || r.By == ByUser,
+		Results:     r.By != ByStatus,
+		Interrupted: r.total.interrupted > 0,
+		Times:       r.hasSuccesses,
+		Queue:       r.hasSuccesses && len(r.total.waits.counts) > 0,
+		Peak:        r.hasSuccesses && r.By != ByMinute,
+		Last:        r.By != ByMinute,
 	}
 }
 

@@ -42,9 +42,9 @@ func TestStreams_NeverCountAsRequests(t *testing.T) {
 
 	for name, requests := range map[string][]audit.Event{"all": {request, request, failure}, "only errors": {failure}} {
 		withEnds := slices.Concat(requests, ends)
-		for _, by := range Bys {
-			q, files := Question{By: by}, Source{IsFiles: true}
-			want, got := build(q, files, requests...), build(q, files, withEnds...)
+		for _, by := range Dimensions {
+			spec, files := Spec{By: by}, Source{IsFiles: true}
+			want, got := build(spec, files, requests...), build(spec, files, withEnds...)
 
 			wantTotal, gotTotal := want.Table(OrderRequests, 1).Total, got.Table(OrderRequests, 1).Total
 			gotTotal.Streams = wantTotal.Streams
@@ -69,7 +69,7 @@ func TestStreams_NeverCountAsRequests(t *testing.T) {
 
 // tried returns the outcome of a trial, which is nil if the events can't tell.
 func tried(events []audit.Event) *Outcome {
-	trial := NewTrial(Question{}, Limit{"requests_per_minute", 1})
+	trial := NewTrial(Spec{}, Limit{"requests_per_minute", 1})
 	for _, e := range events {
 		trial.Add(entry(e))
 	}
@@ -85,7 +85,7 @@ func TestStreams_AreAddedUpByRow(t *testing.T) {
 	socket.FirstByteMS = 0
 	socket.BytesReceived = 70
 
-	r := build(Question{By: ByEndpoint}, Source{}, audit.Event{}, onlyCredits, broken, socket, endedFlood(40),
+	r := build(Spec{By: ByEndpoint}, Source{}, audit.Event{}, onlyCredits, broken, socket, endedFlood(40),
 		ended("/chat", eventcode.ByAPI, 9), ended("/chat", eventcode.ByClient, 9), ended("/chat", eventcode.ByPolicy, 11))
 	rows := r.Table(OrderRequests, math.MaxInt).Streams.Rows
 
@@ -109,11 +109,11 @@ func TestStreams_AreAddedUpByRow(t *testing.T) {
 }
 
 func TestStreams_HaveATableOnlyIfOneHasEnded(t *testing.T) {
-	if table := build(Question{By: ByProject}, Source{}, onlyCredits).Table(OrderRequests, 1); table.Streams != nil || len(table.Rows) > 0 {
+	if table := build(Spec{By: ByProject}, Source{}, onlyCredits).Table(OrderRequests, 1); table.Streams != nil || len(table.Rows) > 0 {
 		t.Errorf("an end event with only credits gives the rows %+v and the streams %+v, want neither", table.Rows, table.Streams)
 	}
 
-	r := build(Question{By: ByMinute}, Source{}, ended("/chat", eventcode.ByAPI, 150))
+	r := build(Spec{By: ByMinute}, Source{}, ended("/chat", eventcode.ByAPI, 150))
 	if rows := r.Table(OrderRequests, 1).Streams.Rows; r.IsEmpty() || r.HasRequests() || rows[0].Name != "2026-12-17 04:53" {
 		t.Errorf("a stream that began before the span is in %s; want the minute of its end, in a report without requests", rows[0].Name)
 	}
@@ -122,9 +122,9 @@ func TestStreams_HaveATableOnlyIfOneHasEnded(t *testing.T) {
 func TestStreams_SayWhatTheyLack(t *testing.T) {
 	cut := ended("/chat", eventcode.ByPolicy, 9)
 	for want, r := range map[string]*Report{
-		"filtered fields: 40 streams": build(Question{Filter: audit.Query{PathPrefix: "/chat"}}, Source{}, cut, endedFlood(40)),
-		"older than 0.13.0":           build(Question{}, Source{LacksEndEvents: true}, cut),
-		"only the recorded streams":   build(Question{}, Source{Omits: "Successes aren't recorded."}, cut),
+		"filtered fields: 40 streams": build(Spec{Filter: audit.Query{PathPrefix: "/chat"}}, Source{}, cut, endedFlood(40)),
+		"older than 0.13.0":           build(Spec{}, Source{LacksEndEvents: true}, cut),
+		"only the recorded streams":   build(Spec{}, Source{Omits: "Successes aren't recorded."}, cut),
 	} {
 		if said := fmt.Sprint(r.Caveats, r.Table(OrderRequests, 1).Streams.Note); !strings.Contains(said, want) {
 			t.Errorf("the report says %s, want %q", said, want)

@@ -32,14 +32,14 @@ func TestReport_WarnsIfFilesBeginOrEndWithOnlyErrors(t *testing.T) {
 		"the history":        {Source{}, audit.Query{}, failureThenSuccess, nil},
 		"files of last week": {Source{IsFiles: true, MissesSpan: true}, audit.Query{Since: start.AddDate(0, 0, 7)}, []audit.Event{at(0, 500)}, nil},
 	} {
-		question := Question{By: ByStatus, Filter: c.filter}
-		caveats := build(question, c.source, c.events...).Caveats
+		spec := Spec{By: ByStatus, Filter: c.filter}
+		caveats := build(spec, c.source, c.events...).Caveats
 		isMissing := func(part string) bool { return !strings.Contains(strings.Join(caveats, ""), part) }
 		if len(caveats) != min(1, len(c.want)) || slices.ContainsFunc(c.want, isMissing) {
 			t.Errorf("%s: the report says that it lacks %q, want %q", name, caveats, c.want)
 		}
 
-		trial := NewTrial(question, Limit{Field: "requests_per_minute", Number: 1})
+		trial := NewTrial(spec, Limit{Field: "requests_per_minute", Number: 1})
 		for _, e := range c.events {
 			trial.Add(entry(e))
 		}

@@ -8,7 +8,7 @@ import (
 
 // tally aggregates the events in one row.
 type tally struct {
-	requests, status4xx, status5xx, failed, brokeOff int64
+	requests, status4xx, status5xx, failed, interrupted int64
 
 	first, last time.Time // first and last arrival times
 	minutes     counts    // request counts by arrival minute
@@ -32,8 +32,8 @@ func (t *tally) add(e *audit.Event) {
 	t.noteArrivals(at, at)
 
 	n := max(1, e.Requests)
-	if brokeOff(e) {
-		t.brokeOff += n
+	if isInterrupted(e) {
+		t.interrupted += n
 		return
 	}
 
@@ -79,7 +79,7 @@ func (t *tally) merge(from *tally) {
 	t.status4xx += from.status4xx
 	t.status5xx += from.status5xx
 	t.failed += from.failed
-	t.brokeOff += from.brokeOff
+	t.interrupted += from.interrupted
 
 	if !from.first.IsZero() {
 		t.noteArrivals(from.first, from.last)

@@ -84,7 +84,7 @@ func EndText(e *audit.Event) string {
 		return "the response ended after " + MS(e.TotalMS).String()
 	}
 
-	text := fmt.Sprintf("ended by %s after %s; ", eventcode.Ender(e.EndedBy), MS(e.TotalMS))
+	text := fmt.Sprintf("ended by %s after %s; ", eventcode.DescribeEndedBy(e.EndedBy), MS(e.TotalMS))
 	if e.BytesSent == 0 {
 		text += "nothing sent"
 	} else {

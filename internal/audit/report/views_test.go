@@ -12,15 +12,15 @@ import (
 func TestReport_OneSendersErrorsGetRows(t *testing.T) {
 	missing := audit.Event{Status: 404, ProjectID: "p", KeyID: "k", UserID: "u", Client: "c", Plan: "free"}
 	for _, c := range []struct {
-		question Question
+		question Spec
 		want     string
 	}{
-		{Question{Filter: audit.Query{ProjectID: "p"}}, "GET /a"},
-		{Question{Filter: audit.Query{KeyID: "k"}}, "GET /a"},
-		{Question{Filter: audit.Query{UserID: "u"}}, "GET /a"},
-		{Question{Filter: audit.Query{Client: "c"}}, "GET /a"},
-		{Question{HasProject: true}, "GET /a"},
-		{Question{Filter: audit.Query{Plan: "free"}}, unknownPaths.Name},
+		{Spec{Filter: audit.Query{ProjectID: "p"}}, "GET /a"},
+		{Spec{Filter: audit.Query{KeyID: "k"}}, "GET /a"},
+		{Spec{Filter: audit.Query{UserID: "u"}}, "GET /a"},
+		{Spec{Filter: audit.Query{Client: "c"}}, "GET /a"},
+		{Spec{HasProject: true}, "GET /a"},
+		{Spec{Filter: audit.Query{Plan: "free"}}, unknownPaths.Name},
 	} {
 		c.question.By = ByEndpoint
 		if got := counted(build(c.question, Source{}, missing)); !strings.HasPrefix(got, c.want) {
@@ -40,7 +40,7 @@ func TestReport_HeadingSaysIfTrafficHasStopped(t *testing.T) {
 		"a past span":   {9 * time.Minute, time.Hour, rate + ". "},
 		"the day after": {24 * time.Hour, 24 * time.Hour, ", but none since 2026-12-17 04:56. "},
 	} {
-		r := build(Question{By: ByStatus}, Source{End: start.Add(c.end)}, audit.Event{}, audit.Event{Time: start.Add(5 * time.Minute)})
+		r := build(Spec{By: ByStatus}, Source{End: start.Add(c.end)}, audit.Event{}, audit.Event{Time: start.Add(5 * time.Minute)})
 		if got := r.Heading(start.Add(c.now)); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q in it", name, got, c.want)
 		}
@@ -61,7 +61,7 @@ func TestSteps_CoverWhatWasSearched(t *testing.T) {
 		"a search that ended soon": {Source{End: start.Add(3 * time.Minute), ReadBackTo: start.Add(time.Second)}, []audit.Event{late}, "04:51=0~ 04:52=0 04:53=1"},
 	} {
 		var got []string
-		for _, step := range build(Question{By: ByStatus, HasChart: true, Filter: audit.Query{Since: start}}, c.source, c.events...).Steps(75) {
+		for _, step := range build(Spec{By: ByStatus, HasChart: true, Filter: audit.Query{Since: start}}, c.source, c.events...).Steps(75) {
 			text := fmt.Sprintf("%s=%d", step.Start.Format("15:04"), step.Requests)
 			if step.IsPartial {
 				text += "~"

@@ -7,7 +7,7 @@
 // refused without a database query.
 //
 // The registry can also adopt keys in other formats by their hash. [FormOf] determines whether a credential could be an
-// adopted key, and [Readings] extracts such a key from the wrappers that clients put around it.
+// adopted key, and [CandidateHashes] extracts such a key from the wrappers that clients put around it.
 package issuedkey
 
 import (
@@ -70,11 +70,11 @@ func Is(credential []byte) bool {
 	return start == ServicePrefix+Marker || start == AnonPrefix+Marker
 }
 
-// NotWhole is the reason for refusing a key that fails [IsWhole].
-const NotWhole = "the key is incomplete or mistyped; copy it again"
+// MalformedReason is the reason for refusing a key that fails [IsWellFormed].
+const MalformedReason = "the key is incomplete or mistyped; copy it again"
 
-// IsWhole reports whether a credential is an issued key with the right length and checksum.
-func IsWhole(credential []byte) bool {
+// IsWellFormed reports whether a credential is an issued key with the right length and checksum.
+func IsWellFormed(credential []byte) bool {
 	if len(credential) != length || !Is(credential) {
 		return false
 	}
@@ -103,9 +103,9 @@ func (h Hash) ID() string { return "key_" + hex.EncodeToString(h[:8]) }
 
 var idPattern = regexp.MustCompile(`^key_[0-9a-f]{16}$`)
 
-// Mention formats a key id for use in a sentence. It prepends "the key" unless the id already starts with "key_", as
+// DescribeID formats a key id for use in a sentence. It prepends "the key" unless the id already starts with "key_", as
 // generated ids do.
-func Mention(id string) string {
+func DescribeID(id string) string {
 	if strings.HasPrefix(id, "key_") {
 		return id
 	}

@@ -7,12 +7,12 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// Readings yields the hashes under which credential may be registered. The first is the hash of the whole credential.
+// CandidateHashes yields the hashes under which credential may be registered. The first is the hash of the whole credential.
 // It's followed by the hashes of any adoptable keys wrapped inside, as in token="KEY", outermost first.
 //
 // Callers must stop at the first hash that matches an adopted key, even if that key is no longer valid. Otherwise a
 // revoked key could authenticate as a different key.
-func Readings(credential []byte) iter.Seq[Hash] {
+func CandidateHashes(credential []byte) iter.Seq[Hash] {
 	return func(yield func(Hash) bool) {
 		if !yield(HashOf(credential)) {
 			return
@@ -125,7 +125,7 @@ func cutValue(text []byte) (value, rest []byte, ok bool) {
 
 // Matches reports whether text is the key with this hash, possibly inside a wrapper.
 func (h Hash) Matches(text string) bool {
-	for hash := range Readings([]byte(text)) {
+	for hash := range CandidateHashes([]byte(text)) {
 		if hash == h {
 			return true
 		}

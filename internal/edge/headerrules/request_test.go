@@ -27,7 +27,7 @@ func namesIn(t *testing.T, path, pattern string) (names []string) {
 
 func TestManual_ListsTheRemovedHeaders(t *testing.T) {
 	listed := namesIn(t, "../../../docs/reference/paths.md", "(?s)## Removed headers.*?```text(.*?)```")
-	removed := slices.DeleteFunc(namesIn(t, "request.go", `"(\w+)"`), func(name string) bool { return !DescribesOriginal([]byte(name)) })
+	removed := slices.DeleteFunc(namesIn(t, "request.go", `"(\w+)"`), func(name string) bool { return !IsForwardingHeader([]byte(name)) })
 
 	if len(listed) == 0 || !slices.Equal(listed, removed) {
 		t.Errorf("docs/reference/paths.md lists the headers\n%q\nbut the gateway removes\n%q", listed, removed)

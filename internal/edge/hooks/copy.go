@@ -55,7 +55,7 @@ func (r *Request) newCall(head *Head) *call {
 
 	if r.credentialCtx != nil {
 		r.credentialCtx.VisitUserValuesAll(func(key, value any) {
-			if !r.search.HidCookies || !isSessionLocal(key) { // don't pass on a session created without cookies: it would replace the real one
+			if !r.credentialResult.CookiesWithheld || !isSessionLocal(key) { // don't pass on a session created without cookies: it would replace the real one
 				k.copy.SetUserValue(key, value)
 			}
 		})

@@ -54,8 +54,8 @@ const (
 	Forward               // forward it without authenticating it or counting it against a project
 )
 
-// At returns the action that route takes for a request of this kind.
-func (k Kind) At(route *policy.Route) Action {
+// ActionOn returns the action that route takes for a request of this kind.
+func (k Kind) ActionOn(route *policy.Route) Action {
 	switch {
 	case k == None || k == Lookalike:
 		return Check

@@ -42,7 +42,9 @@ func (t *Table) shadowedBy(r *Route, isWanted func(*Route) bool) (pattern *Route
 	for _, path := range r.examples() {
 		found := t.candidatesAt(r, path)
 		for _, method := range allMethods {
-			pattern := found.best(func(other *Route) bool { return other.IsPattern() && other.key.Takes(method) && isWanted(other) })
+			pattern := found.best(func(other *Route) bool {
+				return other.IsPattern() && other.key.MatchesMethod(method) && isWanted(other)
+			})
 			if pattern != nil && found.route(method) == r {
 				return pattern, path
 			}

@@ -52,7 +52,7 @@ type pathMatch struct {
 // route returns the node's best matching pattern for method, or nil.
 func (m pathMatch) route(method string) (best *Route) {
 	for _, r := range m.node.patterns {
-		matches := r.key.Takes(method) && (m.endsHere || !r.key.IsExact)
+		matches := r.key.MatchesMethod(method) && (m.endsHere || !r.key.IsExact)
 		if matches && (best == nil || r.key.Beats(&best.key)) {
 			best = r
 		}

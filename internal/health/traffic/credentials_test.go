@@ -35,24 +35,24 @@ func (l *countedLists) Swap(ctx context.Context, list string, perGroup int, chan
 	return l.Storage.Swap(ctx, list, perGroup, changes)
 }
 
-func startOn(t *testing.T, storage lists.Storage) *Watch {
+func startOn(t *testing.T, storage lists.Storage) *Monitor {
 	return startWithRoutes(t, storage, func() []policy.Route { return nil })
 }
 
-func startWithRoutes(t *testing.T, storage lists.Storage, routes func() []policy.Route) *Watch {
-	w := Start(Config{Lists: storage, Routes: routes, IsBlocked: func(uuid.UUID) bool { return false }, Logger: slog.New(slog.DiscardHandler)})
-	t.Cleanup(func() { w.Close(context.Background()) })
+func startWithRoutes(t *testing.T, storage lists.Storage, routes func() []policy.Route) *Monitor {
+	m := Start(Config{Lists: storage, Routes: routes, IsBlocked: func(uuid.UUID) bool { return false }, Logger: slog.New(slog.DiscardHandler)})
+	t.Cleanup(func() { m.Close(context.Background()) })
 	synctest.Wait()
-	return w
+	return m
 }
 
-func admit(w *Watch, project uuid.UUID, credential string) {
-	w.Note(&Request{Project: project, Credential: []byte(credential), ForAdmission: Good})
+func admit(m *Monitor, project uuid.UUID, credential string) {
+	m.Note(&Request{Project: project, Credential: []byte(credential), ForAdmission: Good})
 }
 
-func wantOwner(t *testing.T, w *Watch, when, credential string, want uuid.UUID) {
+func wantOwner(t *testing.T, m *Monitor, when, credential string, want uuid.UUID) {
 	t.Helper()
-	if got := w.Owner([]byte(credential)); got != want {
+	if got := m.Owner([]byte(credential)); got != want {
 		t.Errorf("%s: the owner of %q is %v, want %v", when, credential, got, want)
 	}
 }
@@ -60,19 +60,19 @@ func wantOwner(t *testing.T, w *Watch, when, credential string, want uuid.UUID) 
 func TestCredentials_AreForgottenTwoDaysAfterTheirLastUse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage, project := lists.InMemory(), uuid.New()
-		w := startOn(t, storage)
-		admit(w, project, "once")
-		admit(w, project, "daily")
+		m := startOn(t, storage)
+		admit(m, project, "once")
+		admit(m, project, "daily")
 		for range 2 {
 			time.Sleep(24*time.Hour + time.Minute)
-			admit(w, project, "daily")
+			admit(m, project, "daily")
 		}
 
 		// The second gateway starts as it would after a kill of the first.
 		time.Sleep(time.Minute)
-		for name, w := range map[string]*Watch{"in memory": w, "saved": startOn(t, storage)} {
-			wantOwner(t, w, name, "once", uuid.Nil)
-			wantOwner(t, w, name, "daily", project)
+		for name, m := range map[string]*Monitor{"in memory": m, "saved": startOn(t, storage)} {
+			wantOwner(t, m, name, "once", uuid.Nil)
+			wantOwner(t, m, name, "daily", project)
 		}
 	})
 }
@@ -80,15 +80,15 @@ func TestCredentials_AreForgottenTwoDaysAfterTheirLastUse(t *testing.T) {
 func TestCredentials_OfManyUsersAreBoundedAndKeepABusyKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage, project := &countedLists{Storage: lists.InMemory()}, uuid.New()
-		w := startOn(t, storage)
+		m := startOn(t, storage)
 		for second := range 600 {
-			admit(w, project, "service key")
-			admit(w, project, fmt.Sprint("user ", second))
+			admit(m, project, "service key")
+			admit(m, project, fmt.Sprint("user ", second))
 			time.Sleep(time.Second)
 		}
 
-		wantOwner(t, w, "after 600 users", "service key", project)
-		if remembered, writes := len(w.customers.snapshot()), storage.writes.Load(); remembered != credentialsPerProject || writes > 10 {
+		wantOwner(t, m, "after 600 users", "service key", project)
+		if remembered, writes := len(m.customers.snapshot()), storage.writes.Load(); remembered != credentialsPerProject || writes > 10 {
 			t.Errorf("after 600 users in ten minutes: %d credentials and %d writes, want 100, and 10 at most", remembered, writes)
 		}
 	})
@@ -97,20 +97,20 @@ func TestCredentials_OfManyUsersAreBoundedAndKeepABusyKey(t *testing.T) {
 func TestCredentials_OfLargeProjectsLeaveSpaceForAFewOfEachOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage, early, late := lists.InMemory(), uuid.New(), uuid.New()
-		w := startOn(t, storage)
-		admit(w, early, "early key")
+		m := startOn(t, storage)
+		admit(m, early, "early key")
 		time.Sleep(2 * interval)
 
 		for range softCredentialLimit / credentialsPerProject {
 			project := uuid.New()
 			for user := range 2 * credentialsPerProject {
-				admit(w, project, fmt.Sprint(project, user))
+				admit(m, project, fmt.Sprint(project, user))
 			}
 		}
 		for user := range credentialsPerProject {
-			admit(w, late, fmt.Sprint("late ", user))
+			admit(m, late, fmt.Sprint("late ", user))
 		}
-		if got, want := len(w.customers.snapshot()), softCredentialLimit+guaranteedCredentials; got != want {
+		if got, want := len(m.customers.snapshot()), softCredentialLimit+guaranteedCredentials; got != want {
 			t.Errorf("after 20,000 users: got %d credentials, want %d", got, want)
 		}
 
@@ -118,7 +118,7 @@ func TestCredentials_OfLargeProjectsLeaveSpaceForAFewOfEachOther(t *testing.T) {
 		wantOwner(t, startOn(t, storage), "after a restart", "early key", early)
 
 		time.Sleep(credentialTTL)
-		if got := w.customers.credentialCount.Load(); got != 0 {
+		if got := m.customers.credentialCount.Load(); got != 0 {
 			t.Errorf("after two days: %d credentials still count towards the limit, want none", got)
 		}
 	})

@@ -36,12 +36,12 @@ var letters = map[byte]struct {
 	'r': {1, 20, Request{ForAdmission: Doubtful}},
 }
 
-func send(w *Watch, project uuid.UUID, letter byte) { sendTo(w, defaultRoute, project, letter) }
+func send(m *Monitor, project uuid.UUID, letter byte) { sendTo(m, defaultRoute, project, letter) }
 
-func sendTo(w *Watch, route string, project uuid.UUID, letter byte) {
+func sendTo(m *Monitor, route string, project uuid.UUID, letter byte) {
 	sent := letters[letter]
 	for range sent.good {
-		w.Note(&Request{Project: project, Credential: project[:], Route: route, ForRoute: Good, ForAdmission: Good})
+		m.Note(&Request{Project: project, Credential: project[:], Route: route, ForRoute: Good, ForAdmission: Good})
 	}
 
 	bad := sent.request
@@ -50,7 +50,7 @@ func sendTo(w *Watch, route string, project uuid.UUID, letter byte) {
 	bad.Credential = project[:]
 	bad.Cause.Status = http.StatusBadGateway
 	for range sent.bad {
-		w.Note(&bad)
+		m.Note(&bad)
 	}
 }
 
@@ -90,19 +90,19 @@ func TestRule_RaisesAndEndsAProblem(t *testing.T) {
 		"three of five":        {customers: []string{"gRRRR", "gRRRR", "gRRRR", "ggggg", "ggggg"}, want: "....!"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			w := startOn(t, lists.InMemory())
+			m := startOn(t, lists.InMemory())
 			var got strings.Builder
 			for check := range len(c.want) {
 				for i, sent := range c.customers {
-					send(w, uuid.UUID{1, byte(i)}, sent[check])
+					send(m, uuid.UUID{1, byte(i)}, sent[check])
 				}
 				if c.anonymous != "" {
-					send(w, anonymous, c.anonymous[check])
+					send(m, anonymous, c.anonymous[check])
 				}
 
 				time.Sleep(interval)
 				synctest.Wait()
-				got.WriteByte(".!"[len(w.Problems())])
+				got.WriteByte(".!"[len(m.Problems())])
 			}
 
 			if got.String() != c.want {
@@ -129,11 +129,11 @@ func TestRule_ProblemEndsWithItsRoute(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var routes atomic.Pointer[[]policy.Route]
 			routes.Store(&[]policy.Route{{Prefix: "/a"}})
-			w := startWithRoutes(t, lists.InMemory(), func() []policy.Route { return *routes.Load() })
+			m := startWithRoutes(t, lists.InMemory(), func() []policy.Route { return *routes.Load() })
 
 			failUntilNextCheck := func() {
 				for range 20 {
-					w.Note(&Request{Route: c.failing, ForRoute: Failed})
+					m.Note(&Request{Route: c.failing, ForRoute: Failed})
 				}
 				time.Sleep(interval)
 				synctest.Wait()
@@ -141,13 +141,13 @@ func TestRule_ProblemEndsWithItsRoute(t *testing.T) {
 			for range 4 {
 				failUntilNextCheck()
 			}
-			if got := w.FailingRoutes(); got != 1 {
+			if got := m.FailingRoutes(); got != 1 {
 				t.Errorf("%s: %d routes fail before the reload, want 1", name, got)
 			}
 
 			routes.Store(&c.newRoutes)
 			failUntilNextCheck() // these requests began under the old policy
-			if got := w.FailingRoutes(); got != c.want {
+			if got := m.FailingRoutes(); got != c.want {
 				t.Errorf("%s: %d routes fail at the first check after the reload, want %d", name, got, c.want)
 			}
 		})
@@ -174,7 +174,7 @@ func TestRule_TakesAllRoutesAsOne(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var isExempt atomic.Bool
-			w := startWithRoutes(t, lists.InMemory(), func() []policy.Route {
+			m := startWithRoutes(t, lists.InMemory(), func() []policy.Route {
 				return []policy.Route{{Prefix: "/0", NoAlarm: isExempt.Load()}, {Prefix: "/1"}, {Prefix: "/2"}, {Prefix: "/3"}}
 			})
 
@@ -182,12 +182,12 @@ func TestRule_TakesAllRoutesAsOne(t *testing.T) {
 			for check := range len(c.want) {
 				isExempt.Store(c.exemptAt != 0 && check >= c.exemptAt)
 				for i, sent := range c.routes {
-					sendTo(w, fmt.Sprint("/", i), uuid.UUID{1}, sent[check])
+					sendTo(m, fmt.Sprint("/", i), uuid.UUID{1}, sent[check])
 				}
 
 				time.Sleep(interval)
 				synctest.Wait()
-				got.WriteByte(letterFor(t, w))
+				got.WriteByte(letterFor(t, m))
 			}
 
 			if got.String() != c.want {
@@ -197,11 +197,11 @@ func TestRule_TakesAllRoutesAsOne(t *testing.T) {
 	}
 }
 
-func letterFor(t *testing.T, w *Watch) byte {
+func letterFor(t *testing.T, m *Monitor) byte {
 	t.Helper()
-	problems := w.Problems()
-	if w.FailingRoutes() != len(problems) {
-		t.Errorf("%d routes count as failing, want one for each of %v", w.FailingRoutes(), problems)
+	problems := m.Problems()
+	if m.FailingRoutes() != len(problems) {
+		t.Errorf("%d routes count as failing, want one for each of %v", m.FailingRoutes(), problems)
 	}
 
 	switch {

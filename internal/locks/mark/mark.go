@@ -34,8 +34,8 @@ func Holder(worker string, started time.Time) string {
 	return worker[:min(len(worker), maxHolder-len(start))] + start
 }
 
-// By extracts the worker's name from a mark's holder field.
-func By(holder string) string {
+// Worker extracts the worker's name from a mark's holder field.
+func Worker(holder string) string {
 	if i := strings.LastIndex(holder, startPrefix); i >= 0 {
 		return strings.TrimSpace(holder[:i])
 	}

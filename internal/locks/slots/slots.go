@@ -54,9 +54,9 @@ func RangeOf(key string, count int) Range {
 	return Range{Base: base, First: slot, Last: slot}
 }
 
-// Line returns the name of the wait queue. All slots of a base key share one queue, whose name isn't a valid lock key
+// LineName returns the name of the wait queue. All slots of a base key share one queue, whose name isn't a valid lock key
 // and so can't collide with another lock's queue.
-func (r Range) Line() string {
+func (r Range) LineName() string {
 	if r.First == 0 {
 		return r.Base
 	}

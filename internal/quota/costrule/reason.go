@@ -8,7 +8,7 @@ const (
 	NoNumber         Reason = "no_number"          // the body was complete but had none of the fields in cost_field
 	InvalidNumber    Reason = "invalid_number"     // a number was too large, or cost_header wasn't a number
 	LoweredNumber    Reason = "lowered_number"     // a later stream event reported less than was billed
-	BrokenOff        Reason = "broken_off"         // the API closed the connection early
+	ClosedByAPI      Reason = "broken_off"         // the API closed the connection early
 	Timeout          Reason = "timeout"            // the route's timeout expired after the client disconnected
 	TooManyAbandoned Reason = "too_many_abandoned" // the client disconnected, and too many requests were already running without a client
 	Revocation       Reason = "revocation"         // the request lost its authorization while in flight
@@ -27,7 +27,7 @@ func (r Reason) Advice() string {
 	case LoweredNumber:
 		return "a stream reported a number and later a lower one, and the higher one was billed; have the API send only true totals, " +
 			"or sell another endpoint"
-	case BrokenOff:
+	case ClosedByAPI:
 		return "the API aborted a response; check the API's log, and its own timeouts"
 	case Timeout:
 		return "a stream didn't end in time after its client disconnected; raise the route's timeout"

@@ -25,10 +25,10 @@ func (c *Costs) Add(cost int64) {
 	c.Highest = max(c.Highest, cost)
 }
 
-// Most returns the most usage that one limit (given, set to value) allows, expressed in the period and unit of another
+// MaxUsage returns the most usage that one limit (given, set to value) allows, expressed in the period and unit of another
 // limit (wanted). It converts requests to credits at the highest cost, and credits to requests at the lowest cost. It
 // returns Unlimited if the two limits are unrelated.
-func (c Costs) Most(wanted, given string, value int64) int64 {
+func (c Costs) MaxUsage(wanted, given string, value int64) int64 {
 	to := Of(wanted)
 	from := Of(given)
 	hasNoCost := to.Unit != from.Unit && c.Highest == 0

@@ -176,8 +176,8 @@ func (l Limit) IsRate() bool { return l.IsForAPI() && (l.Kind == Counted || l.Ki
 // IsProjectWindow reports whether the limit is a Window that covers all routes, and can therefore be set on a project.
 func (l Limit) IsProjectWindow() bool { return l.Kind == Window && !l.OnRoute }
 
-// InUsage returns the name under which the limit's refusals appear in usage records.
-func (l Limit) InUsage() string {
+// UsageName returns the name under which the limit's refusals appear in usage records.
+func (l Limit) UsageName() string {
 	switch hasNoColumn := l.Kind == Window || l.OnRoute || l.Name == Burst; {
 	case !hasNoColumn:
 		return l.Name

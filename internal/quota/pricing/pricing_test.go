@@ -41,10 +41,10 @@ func TestPrice_Charge(t *testing.T) {
 		"no header in a redirect":       {byHeader, Response{Status: 307}, 100},
 		"no field in a client's error":  {byField, Response{Status: 400}, 0},
 
-		"broken off before any number":     {byField, Response{Status: 200, End: BrokenOff}, 100},
-		"broken off":                       {byField, Response{Status: 200, End: BrokenOff, Numbers: found(1), Stalled: time.Second - 1}, 1},
-		"broken off after a stall":         {byField, Response{Status: 200, End: BrokenOff, Numbers: found(1), Stalled: time.Second}, 100},
-		"a stalled running total":          {byField, Response{Status: 200, End: BrokenOff, Numbers: risen(2), Stalled: time.Hour}, 2},
+		"broken off before any number":     {byField, Response{Status: 200, End: ClosedByAPI}, 100},
+		"broken off":                       {byField, Response{Status: 200, End: ClosedByAPI, Numbers: found(1), Stalled: time.Second - 1}, 1},
+		"broken off after a stall":         {byField, Response{Status: 200, End: ClosedByAPI, Numbers: found(1), Stalled: time.Second}, 100},
+		"a stalled running total":          {byField, Response{Status: 200, End: ClosedByAPI, Numbers: risen(2), Stalled: time.Hour}, 2},
 		"cancelled after a tiny number":    {byField, Response{Status: 200, End: Cancelled, Numbers: found(1)}, 100},
 		"cancelled after a high number":    {byField, Response{Status: 200, End: Cancelled, Numbers: found(500)}, 500},
 		"a cancelled running total":        {byField, Response{Status: 200, End: Cancelled, Numbers: risen(2)}, 2},
@@ -63,7 +63,7 @@ func TestPrice_ChargeSaysWhyItIsAnEstimate(t *testing.T) {
 	}
 	complete := ended(Complete, "")
 	stopped := ended(Cancelled, costrule.Shutdown)
-	broken := ended(BrokenOff, costrule.BrokenOff)
+	broken := ended(ClosedByAPI, costrule.ClosedByAPI)
 	abandoned := ended(Abandoned, costrule.Timeout)
 
 	for name, c := range map[string]struct {
@@ -78,8 +78,8 @@ func TestPrice_ChargeSaysWhyItIsAnEstimate(t *testing.T) {
 		"a number that was lowered":        {byField, complete(fallen(500)), costrule.LoweredNumber},
 		"cut off after a tiny number":      {byField, stopped(found(1)), costrule.Shutdown},
 		"cut off after a long prompt":      {byField, stopped(found(3000)), costrule.Shutdown},
-		"broken off after the prompt":      {byField, broken(found(30)), costrule.BrokenOff},
-		"broken off after a 0":             {byField, broken(found(0)), costrule.BrokenOff},
+		"broken off after the prompt":      {byField, broken(found(30)), costrule.ClosedByAPI},
+		"broken off after a 0":             {byField, broken(found(0)), costrule.ClosedByAPI},
 		"a rise after the client has left": {byField, abandoned(risen(2)), costrule.Timeout},
 
 		"a fixed price":                   {fixed, complete(Numbers{}), ""},
@@ -87,7 +87,7 @@ func TestPrice_ChargeSaysWhyItIsAnEstimate(t *testing.T) {
 		"an invalid header in an error":   {byHeader, Response{Status: 500, Numbers: Numbers{HasInvalid: true}}, ""},
 		"a number equal to the estimate":  {byField, complete(found(100)), ""},
 		"a free redirect":                 {byField, Response{Status: 307}, ""},
-		"a free error that is broken off": {byField, Response{Status: 500, End: BrokenOff, Cause: costrule.BrokenOff}, ""},
+		"a free error that is broken off": {byField, Response{Status: 500, End: ClosedByAPI, Cause: costrule.ClosedByAPI}, ""},
 		"a WebSocket":                     {byField, Response{Status: 101}, ""},
 		"HEAD":                            {byField, Response{Status: 200, IsHead: true}, ""},
 		"a running total that is cut off": {byField, stopped(risen(2)), ""},

@@ -49,7 +49,7 @@ func TestSuspension_TakesTwoSlowCallsInARow(t *testing.T) {
 	} {
 		inBubble(t, c.hasLocks, func(f *fixture) {
 			f.call(c.times...)
-			if got := f.tracker.HasSuspended(); got != c.suspends {
+			if got := f.tracker.TotalsRecentlySuspended(); got != c.suspends {
 				f.Errorf("%s: suspended: %t, want %t", name, got, c.suspends)
 			}
 		})
@@ -68,7 +68,7 @@ func TestSuspension_DoesNotFollowOneStall(t *testing.T) {
 		}
 		calls.Wait()
 
-		if f.tracker.HasSuspended() {
+		if f.tracker.TotalsRecentlySuspended() {
 			f.Error("ten calls that were slow together have suspended the totals")
 		}
 	})
@@ -80,7 +80,7 @@ func TestSuspension_IgnoresCallsThatFailAtOnce(t *testing.T) {
 		f.store.respond(0, store.ErrDown)
 		_ = f.admit(0, credits(1))
 		f.call(slow, slow)
-		if f.tracker.HasSuspended() {
+		if f.tracker.TotalsRecentlySuspended() {
 			f.Fatal("a refusal by the circuit breaker has passed for the fastest call")
 		}
 
@@ -88,7 +88,7 @@ func TestSuspension_IgnoresCallsThatFailAtOnce(t *testing.T) {
 		f.store.respond(0, store.ErrDown)
 		_ = f.admit(0, credits(1))
 		f.call(slow)
-		if !f.tracker.HasSuspended() {
+		if !f.tracker.TotalsRecentlySuspended() {
 			f.Error("a refusal by the circuit breaker has ended a series of slow calls")
 		}
 	})
@@ -129,7 +129,7 @@ func TestSuspension_DoublesWhileTheSlownessReturns(t *testing.T) {
 		var got []time.Duration
 		for _, pause := range []time.Duration{0, 0, time.Minute, 0, 0, 0, historyWindow + time.Second} {
 			time.Sleep(pause)
-			if isWarned := f.tracker.HasSuspended(); pause > 0 && isWarned != (pause < historyWindow) {
+			if isWarned := f.tracker.TotalsRecentlySuspended(); pause > 0 && isWarned != (pause < historyWindow) {
 				f.Errorf("%v after a suspension, HasSuspended returns %t", pause, isWarned)
 			}
 

@@ -152,10 +152,10 @@ func TestFollow_KeepsABalanceCurrentWhileItsQuotaIsLifted(t *testing.T) {
 }
 
 func TestBalance_OutdatedReadKeepsTheEarlierDaysOfABillingMonth(t *testing.T) {
-	b := balance{billingDay: 15, Balance: Balance{Today: Amount{Requests: 10}, ThisMonth: Amount{Requests: 10}}}
+	b := balance{billingDay: 15, Balance: Balance{Today: Amount{Requests: 10}, ThisBillingMonth: Amount{Requests: 10}}}
 	b.raiseTo(Totals{Day: Amount{Requests: 4}, Month: Amount{Requests: 84}})
-	if b.ThisMonth.Requests != 90 {
-		t.Errorf("with 10 requests today, and 80 that were read for earlier days, the month has %d, want 90", b.ThisMonth.Requests)
+	if b.ThisBillingMonth.Requests != 90 {
+		t.Errorf("with 10 requests today, and 80 that were read for earlier days, the month has %d, want 90", b.ThisBillingMonth.Requests)
 	}
 }
 

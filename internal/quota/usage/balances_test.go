@@ -15,7 +15,7 @@ func TestBalance_FollowsAllGateways(t *testing.T) {
 		a, b := s.gateway(), s.gateway()
 		want := func(when string, m *Meter, today, thisMonth int64) {
 			t.Helper()
-			if got := m.Balance(billing, 0); got.Today.Requests != today || got.ThisMonth.Requests != thisMonth {
+			if got := m.Balance(billing, 0); got.Today.Requests != today || got.ThisBillingMonth.Requests != thisMonth {
 				t.Errorf("%s: spent %v, want %d and %d", when, got, today, thisMonth)
 			}
 			synctest.Wait()
@@ -32,7 +32,7 @@ func TestBalance_FollowsAllGateways(t *testing.T) {
 		want("after a quiet hour, at the first request", a, 3, 3)
 		want("at the second", a, 8, 8)
 		want("after a restart", s.gateway(), 8, 8)
-		if near := a.NearLimits(); len(near) != 1 || near[0] != (Share{billing, PerDay, 8, 10}) {
+		if near := a.NearLimits(); len(near) != 1 || near[0] != (QuotaUse{billing, PerDay, 8, 10}) {
 			t.Errorf("near their limits: %v", near)
 		}
 
@@ -58,8 +58,8 @@ func charge(m *Meter, credits int64) {
 func (s *server) wantCredits(when string, m *Meter, today, thisMonth int64) {
 	s.t.Helper()
 	got := m.Balance(billing, m.config.Allowed(billing).BillingDay)
-	if got.Today.Credits != today || got.ThisMonth.Credits != thisMonth {
-		s.t.Errorf("%s: %d credits today and %d this month, want %d and %d", when, got.Today.Credits, got.ThisMonth.Credits, today, thisMonth)
+	if got.Today.Credits != today || got.ThisBillingMonth.Credits != thisMonth {
+		s.t.Errorf("%s: %d credits today and %d this month, want %d and %d", when, got.Today.Credits, got.ThisBillingMonth.Credits, today, thisMonth)
 	}
 	synctest.Wait()
 }
@@ -85,7 +85,7 @@ func TestBalance_FollowsTheBillingDay(t *testing.T) {
 
 		s.pause("2000-02-27 23:58")
 		a, b := s.gateway(), s.gateway()
-		if near := a.NearLimits(); len(near) != 1 || near[0] != (Share{billing, CreditsPerMonth, 80, 100}) {
+		if near := a.NearLimits(); len(near) != 1 || near[0] != (QuotaUse{billing, CreditsPerMonth, 80, 100}) {
 			t.Errorf("without usage since the 1st, the shares are %v, want 80 of 100 credits", near)
 		}
 		s.wantCredits("at the first request after a restart", a, 0, 80)

@@ -8,11 +8,11 @@ import (
 )
 
 // InMemory returns an empty Storage for one gateway.
-func InMemory() Storage { return In(kv.InMemory()) }
+func InMemory() Storage { return FromKV(kv.InMemory()) }
 
-// In returns a Storage backed by db. The "list:NAME" bucket holds the rows. The "list:NAME:sizes" bucket holds each
+// FromKV returns a Storage backed by db. The "list:NAME" bucket holds the rows. The "list:NAME:sizes" bucket holds each
 // group's row count, with the list's total under the key "/".
-func In(db kv.DB) Storage { return localStorage{db} }
+func FromKV(db kv.DB) Storage { return localStorage{db} }
 
 type localStorage struct{ db kv.DB }
 

@@ -13,16 +13,16 @@ var ErrInUse = errors.New("in use by another process")
 // ErrNoTables means that a database opened read-only doesn't have the tables, so there is no data to read.
 var ErrNoTables = errors.New("the database has no such tables")
 
-type lastingError struct{ error }
+type permanentError struct{ error }
 
-func (e lastingError) Unwrap() error { return e.error }
+func (e permanentError) Unwrap() error { return e.error }
 
-// Lasting marks err as one that will persist until an operator changes a setting. This tells callers not to retry right away.
-func Lasting(err error) error { return lastingError{err} }
+// Permanent marks err as one that will persist until an operator changes a setting. This tells callers not to retry right away.
+func Permanent(err error) error { return permanentError{err} }
 
-// IsLasting reports whether an error was marked by Lasting.
-func IsLasting(err error) bool {
-	_, marked := errors.AsType[lastingError](err)
+// IsPermanent reports whether an error was marked by Lasting.
+func IsPermanent(err error) bool {
+	_, marked := errors.AsType[permanentError](err)
 	return marked
 }
 

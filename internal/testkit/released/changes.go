@@ -29,7 +29,7 @@ func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
 		t.Fatalf("%s.records.json has no changes", name)
 	}
 
-	storage := history.RowsBeside(historytest.Open(t, keeper, audit.Retention{Age: keepForever})).Usage
+	storage := history.UsageAndListsOf(historytest.Open(t, keeper, audit.Retention{Age: keepForever})).Usage
 	log, ok := storage.(usage.ChangeLog)
 	if !ok {
 		t.Fatalf("%T has no log of changes", storage)

@@ -29,9 +29,9 @@ func (r records) checkGaps(t *testing.T, stored lists.Storage) {
 		meter := usage.Start(usage.Config{Storage: usage.InMemory(), Lists: copied})
 		defer meter.Close(t.Context())
 
-		answer, err := meter.Read(t.Context(), usage.Query{})
-		if err != nil || !slices.Equal(answer.Caveats, r.Gaps.Lacks) {
-			t.Errorf("this month's usage lacks %q, %v; want %q", answer.Caveats, err, r.Gaps.Lacks)
+		result, err := meter.Read(t.Context(), usage.Query{})
+		if err != nil || !slices.Equal(result.Caveats, r.Gaps.Lacks) {
+			t.Errorf("this month's usage lacks %q, %v; want %q", result.Caveats, err, r.Gaps.Lacks)
 		}
 	})
 }

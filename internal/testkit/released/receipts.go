@@ -55,7 +55,7 @@ func checkReceipts(t *testing.T, rows lists.Storage) {
 func WantNoLoss(t *testing.T, name string, keeper audit.Keeper, storage changes.Storage) {
 	t.Helper()
 	want := readRecords(t, name).Receipts
-	rows := history.RowsBeside(historytest.Open(t, keeper, audit.Retention{Age: keepForever})).Lists
+	rows := history.UsageAndListsOf(historytest.Open(t, keeper, audit.Retention{Age: keepForever})).Lists
 
 	key := lists.Key{Group: "all", Name: "receipts"}
 	_, err := lists.Merge(t.Context(), rows, lists.Receipts, 1, []lists.Key{key}, func(_ lists.Key, stored []byte) []byte {

@@ -29,12 +29,12 @@ const (
 type uploadMemory struct {
 	shares.Shares[netip.Addr]
 
-	reserved   map[*h2.Stream]reservation
+	reserved   map[*h2.Stream]uploadReservation
 	unreserved map[*h2.Stream]struct{} // uploads being forwarded without a reservation
 }
 
-// reservation is the memory reserved for one upload.
-type reservation struct {
+// uploadReservation is the memory reserved for one upload.
+type uploadReservation struct {
 	client netip.Addr
 	units  int
 }
@@ -44,7 +44,7 @@ type reservation struct {
 func newUploadMemory(connections int) uploadMemory {
 	return uploadMemory{
 		Shares:   shares.New[netip.Addr](max(connections/2, 4*h2.Window/uploadUnit)),
-		reserved: map[*h2.Stream]reservation{}, unreserved: map[*h2.Stream]struct{}{},
+		reserved: map[*h2.Stream]uploadReservation{}, unreserved: map[*h2.Stream]struct{}{},
 	}
 }
 
@@ -58,7 +58,7 @@ func ReserveUpload(request *fasthttp.RequestCtx) bool {
 
 	c, _ := socket.Unwrap[*Conn](request.Conn()) // always succeeds for a stream
 	l := c.listener
-	wanted := reservation{client: Client(Address(request, l.Trusted)), units: (stream.Unread() + uploadUnit - 1) / uploadUnit}
+	wanted := uploadReservation{client: Client(Address(request, l.Trusted)), units: (stream.Unread() + uploadUnit - 1) / uploadUnit}
 
 	l.mu.Lock()
 	isReserved := l.http2.uploads.reserve(stream, wanted)
@@ -86,8 +86,8 @@ func RunUpload(conn net.Conn) {
 }
 
 // reserve reserves either all of the requested units or none, and reports whether it succeeded.
-func (m *uploadMemory) reserve(stream *h2.Stream, wanted reservation) bool {
-	taken := reservation{client: wanted.client}
+func (m *uploadMemory) reserve(stream *h2.Stream, wanted uploadReservation) bool {
+	taken := uploadReservation{client: wanted.client}
 	for taken.units < wanted.units && m.Take(taken.client) {
 		taken.units++
 	}
@@ -117,7 +117,7 @@ func (m *uploadMemory) forget(stream *h2.Stream) {
 	delete(m.unreserved, stream)
 }
 
-func (m *uploadMemory) release(r reservation) {
+func (m *uploadMemory) release(r uploadReservation) {
 	for range r.units {
 		m.Release(r.client)
 	}

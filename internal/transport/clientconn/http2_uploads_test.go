@@ -12,7 +12,7 @@ func TestUploadMemory_OnlySoManyUploadsRunWithoutAReservation(t *testing.T) {
 	m := newUploadMemory(16 << 10)
 	start := func() *h2.Stream {
 		stream := new(h2.Stream)
-		if !m.reserve(stream, reservation{netip.MustParseAddr("192.0.2.1"), units}) {
+		if !m.reserve(stream, uploadReservation{netip.MustParseAddr("192.0.2.1"), units}) {
 			t.Fatalf("an upload was refused beside %d running ones", len(m.unreserved))
 		}
 		m.run(stream)

@@ -17,11 +17,11 @@ import (
 // DefaultSendTimeout is the default value of GATEWAY_SEND_TIMEOUT.
 const DefaultSendTimeout = 30 * time.Second
 
-// IsShared reports whether c is a stream on a trusted proxy's HTTP/2 connection, which many clients share.
+// IsProxyStream reports whether c is a stream on a trusted proxy's HTTP/2 connection, which many clients share.
 //
 // Stalled streams can exhaust such a connection's flow control window and block other clients' lease renewals. The send
 // timeout for the connection and its streams must therefore not exceed DefaultSendTimeout.
-func IsShared(c net.Conn) bool {
+func IsProxyStream(c net.Conn) bool {
 	client, ok := socket.Unwrap[*Conn](c)
 	return ok && client.parent != nil && client.parent.isShared()
 }

@@ -196,14 +196,14 @@ func (c *Conn) closeStalled(reason string) {
 type wire struct {
 	net.Conn
 
-	start  []byte // bytes already received that x/net hasn't read yet
-	closed chan struct{}
-	isShut atomic.Bool
-	notice notice
+	start    []byte // bytes already received that x/net hasn't read yet
+	closed   chan struct{}
+	isShut   atomic.Bool
+	advisory advisoryGoAway
 }
 
 func newWire(conn net.Conn, start []byte, isRetired func() bool) *wire {
-	return &wire{Conn: conn, start: start, closed: make(chan struct{}), notice: notice{isRetired: isRetired}}
+	return &wire{Conn: conn, start: start, closed: make(chan struct{}), advisory: advisoryGoAway{isRetired: isRetired}}
 }
 
 // Read implements net.Conn.
@@ -227,16 +227,16 @@ func (w *wire) Write(p []byte) (int, error) {
 	}
 
 	n, err := w.Conn.Write(p)
-	w.notice.observe(p[:n])
-	if err == nil && w.notice.isNext() {
-		w.sendNotice()
+	w.advisory.observe(p[:n])
+	if err == nil && w.advisory.isNext() {
+		w.sendAdvisoryGoAway()
 	}
 	return n, err
 }
 
-func (w *wire) sendNotice() {
-	w.notice.hasGoneAway = true
-	if _, err := io.WriteString(w.Conn, noticeFrame); err != nil {
+func (w *wire) sendAdvisoryGoAway() {
+	w.advisory.hasGoneAway = true
+	if _, err := io.WriteString(w.Conn, advisoryGoAwayFrame); err != nil {
 		w.interrupt() // a partial frame leaves the connection unusable
 	}
 }

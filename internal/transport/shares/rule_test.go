@@ -76,7 +76,7 @@ func newScene(t *testing.T, files, upstreams int) *scene {
 }
 
 func (s *scene) upstreamOf(r *request) shares.Upstream {
-	return shares.Upstream{Group: s.upstreams[r.upstream], Among: s.upstreams}
+	return shares.Upstream{Group: s.upstreams[r.upstream], AllGroups: s.upstreams}
 }
 
 func (s *scene) pressureOn(r *request) shares.Pressure {
@@ -299,8 +299,8 @@ func TestRule_ClientsBehindAProxyShareTheSubscriptions(t *testing.T) {
 func TestTally_RequestCountsAtItsCurrentUpstream(t *testing.T) {
 	tally := shares.NewTally(16)
 	both := []*shares.Group{{}, {}}
-	old := shares.Upstream{Group: both[0], Among: both}
-	current := shares.Upstream{Group: both[1], Among: both}
+	old := shares.Upstream{Group: both[0], AllGroups: both}
+	current := shares.Upstream{Group: both[1], AllGroups: both}
 	moved, _ := tally.Enter(old, false, shares.Pressure{})
 	moved.Send(current)
 

@@ -40,14 +40,14 @@ func (g *Group) usedOf(limit Limit, client netip.Addr) int {
 
 // Upstream is a request's destination. A reload can change it from one step of the request to the next.
 type Upstream struct {
-	Group *Group
-	Among []*Group // all upstreams, including this one
+	Group     *Group
+	AllGroups []*Group // all upstreams, including this one
 }
 
 // reservedForOthers returns the total unused part of the other upstreams' minimums.
 func (u Upstream) reservedForOthers(limit Limit, s Space, client netip.Addr) (reserved int) {
-	minimum := limit.minimum(s, len(u.Among))
-	for _, other := range u.Among {
+	minimum := limit.minimum(s, len(u.AllGroups))
+	for _, other := range u.AllGroups {
 		if other != u.Group {
 			reserved += max(0, minimum-other.usedOf(limit, client))
 		}
@@ -111,7 +111,7 @@ func (e *Entry) ask(next step, isSubscription bool, to Upstream, p Pressure) Ver
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	r := request{step: next, isSubscription: isSubscription, upstreams: len(to.Among)}
+	r := request{step: next, isSubscription: isSubscription, upstreams: len(to.AllGroups)}
 	switch {
 	case !isSubscription:
 		e.moveTo(to.Group)

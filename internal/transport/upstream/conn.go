@@ -22,15 +22,15 @@ type Conn struct {
 	expiresAt time.Time // when the connection stops being reused
 	idleSince time.Time // when its last request ended; zero for a new connection
 
-	persistence persistence
-	isUpload    bool // true if the last request's body was streamed
+	keepAlive keepAliveState
+	isUpload  bool // true if the last request's body was streamed
 }
 
 // Host returns the instance's host as written in the URL.
 func (c *Conn) Host() string { return c.instance.host }
 
-// IsKept reports whether the connection was kept alive after an earlier request.
-func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
+// IsReused reports whether the connection was kept alive after an earlier request.
+func (c *Conn) IsReused() bool { return !c.idleSince.IsZero() }
 
 // Send writes a request. Pass complete=false if more of the request will follow. After writing a complete request, Send
 // may block until the response arrives. It calls observer.MarkSent if it wrote anything.
@@ -39,9 +39,9 @@ func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
 func (c *Conn) Send(request []byte, complete bool, observer socket.SendObserver) (int, error) {
 	c.isUpload = !complete
 	if plain, ok := c.Conn.(sendWaiter); ok && complete {
-		return plain.SendAndWait(request, c.IsKept(), observer)
+		return plain.SendAndWait(request, c.IsReused(), observer)
 	}
-	if c.IsKept() && (socket.Readable(c.Conn) || c.hasLeftovers()) {
+	if c.IsReused() && (socket.Readable(c.Conn) || c.hasLeftovers()) {
 		return 0, socket.ErrNotQuiet
 	}
 

@@ -39,13 +39,13 @@ var _ audit.Keeper = (*Store)(nil)
 // OpenHistory implements audit.Keeper. The history is stored next to the store file, with an ".audit" suffix. Usage and
 // lists go in a separate file with a ".usage" suffix.
 func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
-	return history.New(&historyFile{path: s.db.Path() + ".audit", rows: &historyFile{path: s.db.Path() + history.RowsSuffix}}, r), nil
+	return history.New(&historyFile{path: s.db.Path() + ".audit", rows: &historyFile{path: s.db.Path() + history.UsageFileSuffix}}, r), nil
 }
 
 // historyFile implements history.Storage.
 type historyFile struct {
 	path string
-	rows *historyFile // the separate file for usage and lists (see rowsFile); nil if this is that file
+	rows *historyFile // the separate file for usage and lists (see kvFile); nil if this is that file
 
 	mu  sync.Mutex
 	db  *bbolt.DB // nil until the file has been opened

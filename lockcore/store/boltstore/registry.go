@@ -110,7 +110,7 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 		return nil, nil // the file was never initialized, and opening it read-only doesn't create the buckets
 	}
 
-	if err := checkNeeded(bucket, q.Needs); err != nil {
+	if err := requireChange(bucket, q.Needs); err != nil {
 		return nil, err
 	}
 	if len(q.Numbers) > 0 {
@@ -136,8 +136,8 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 	return selected, nil
 }
 
-// checkNeeded returns changes.ErrMissingChange unless the bucket contains the given change. It returns nil for the zero Position.
-func checkNeeded(bucket *bbolt.Bucket, needed changes.Position) error {
+// requireChange returns changes.ErrMissingChange unless the bucket contains the given change. It returns nil for the zero Position.
+func requireChange(bucket *bbolt.Bucket, needed changes.Position) error {
 	if needed.Number == 0 {
 		return nil
 	}

@@ -10,42 +10,42 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// Lists implements history.Host.
-func (f *historyFile) Lists() lists.Storage { return lists.In(rowsFile{f.rows}) }
+// Lists implements history.UsageAndListsStorage.
+func (f *historyFile) Lists() lists.Storage { return lists.FromKV(kvFile{f.rows}) }
 
-// Usage implements history.Host.
-func (f *historyFile) Usage() usage.Storage { return usage.In(rowsFile{f.rows}) }
+// Usage implements history.UsageAndListsStorage.
+func (f *historyFile) Usage() usage.Storage { return usage.FromKV(kvFile{f.rows}) }
 
-// rowsFile implements kv.DB. Usage and lists have their own file so that they survive if the history file is deleted.
-type rowsFile struct{ file *historyFile }
+// kvFile implements kv.DB. Usage and lists have their own file so that they survive if the history file is deleted.
+type kvFile struct{ file *historyFile }
 
-func (r rowsFile) View(do func(kv.Tx)) error { return r.run((*bbolt.DB).View, do) }
+func (f kvFile) View(do func(kv.Tx)) error { return f.run((*bbolt.DB).View, do) }
 
-func (r rowsFile) Update(do func(kv.Tx)) error { return r.run((*bbolt.DB).Update, do) }
+func (f kvFile) Update(do func(kv.Tx)) error { return f.run((*bbolt.DB).Update, do) }
 
-func (r rowsFile) run(begin func(*bbolt.DB, func(*bbolt.Tx) error) error, do func(kv.Tx)) error {
-	return r.file.run(begin, func(tx *bbolt.Tx) error {
-		rows := &rowsTx{tx: tx}
+func (f kvFile) run(begin func(*bbolt.DB, func(*bbolt.Tx) error) error, do func(kv.Tx)) error {
+	return f.file.run(begin, func(tx *bbolt.Tx) error {
+		rows := &kvTx{tx: tx}
 		do(rows)
 		return rows.err
 	})
 }
 
-// rowsTx implements kv.Tx.
-type rowsTx struct {
+// kvTx implements kv.Tx.
+type kvTx struct {
 	tx  *bbolt.Tx
 	err error // the first error
 }
 
-func (r *rowsTx) Get(bucket, key string) string {
-	if b := r.tx.Bucket([]byte(bucket)); b != nil {
+func (t *kvTx) Get(bucket, key string) string {
+	if b := t.tx.Bucket([]byte(bucket)); b != nil {
 		return string(b.Get([]byte(key)))
 	}
 	return ""
 }
 
-func (r *rowsTx) Put(bucket, key, value string) {
-	b, err := r.tx.CreateBucketIfNotExists([]byte(bucket))
+func (t *kvTx) Put(bucket, key, value string) {
+	b, err := t.tx.CreateBucketIfNotExists([]byte(bucket))
 	switch {
 	case err != nil:
 	case value == "":
@@ -53,11 +53,11 @@ func (r *rowsTx) Put(bucket, key, value string) {
 	default:
 		err = b.Put([]byte(key), []byte(value))
 	}
-	r.err = cmp.Or(r.err, err)
+	t.err = cmp.Or(t.err, err)
 }
 
-func (r *rowsTx) Each(bucket string, visit func(key, value string)) {
-	b := r.tx.Bucket([]byte(bucket))
+func (t *kvTx) Each(bucket string, visit func(key, value string)) {
+	b := t.tx.Bucket([]byte(bucket))
 	if b == nil {
 		return
 	}
@@ -67,8 +67,8 @@ func (r *rowsTx) Each(bucket string, visit func(key, value string)) {
 	}
 }
 
-func (r *rowsTx) Drop(bucket string) {
-	if r.tx.Bucket([]byte(bucket)) != nil {
-		r.err = cmp.Or(r.err, r.tx.DeleteBucket([]byte(bucket)))
+func (t *kvTx) Drop(bucket string) {
+	if t.tx.Bucket([]byte(bucket)) != nil {
+		t.err = cmp.Or(t.err, t.tx.DeleteBucket([]byte(bucket)))
 	}
 }

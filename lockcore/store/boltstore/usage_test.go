@@ -27,7 +27,7 @@ func TestUsage_MonthIsExactOrSaysSoForManySeeds(t *testing.T) {
 
 // fillable is a file whose disk can be full.
 type fillable struct {
-	rowsFile
+	kvFile
 	full atomic.Bool
 }
 
@@ -35,7 +35,7 @@ func (f *fillable) Update(do func(kv.Tx)) error {
 	if f.full.Load() {
 		return errors.New("no space left on device")
 	}
-	return f.rowsFile.Update(do)
+	return f.kvFile.Update(do)
 }
 
 func faultyFile(t *testing.T) usagetest.Server {
@@ -44,7 +44,7 @@ func faultyFile(t *testing.T) usagetest.Server {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = db.Close() })
-	file := &fillable{rowsFile: rowsFile{&historyFile{db: db}}}
+	file := &fillable{kvFile: kvFile{&historyFile{db: db}}}
 
 	type row struct{ bucket, key, value string }
 	allRows := func() (rows []row) {
@@ -74,7 +74,7 @@ func faultyFile(t *testing.T) usagetest.Server {
 	}
 
 	return usagetest.Server{
-		Location: usage.Location{Usage: usage.In(file), Lists: lists.In(file)},
+		Location: usage.Location{Usage: usage.FromKV(file), Lists: lists.FromKV(file)},
 		Empty:    func() { replaceWith(nil) },
 		Snapshot: func() func() {
 			saved := allRows()

@@ -21,9 +21,9 @@ type transactionID = uint32
 //
 // Once a transaction has held a row for longestTurn, it's treated as a long-running session for every project it blocks.
 type blockers struct {
-	longestTurn time.Duration
-	firstSeen   lru.Cache[transactionID, time.Time] // when each transaction was first seen holding a row
-	projects    lru.Cache[uuid.UUID, blocker]       // what last blocked each project
+	maxContendedWait time.Duration
+	firstSeen        lru.Cache[transactionID, time.Time] // when each transaction was first seen holding a row
+	projects         lru.Cache[uuid.UUID, blocker]       // what last blocked each project
 }
 
 // blocker describes what is blocking a project.
@@ -32,7 +32,7 @@ type blocker struct {
 }
 
 func newBlockers(longestTurn time.Duration) *blockers {
-	b := &blockers{longestTurn: longestTurn}
+	b := &blockers{maxContendedWait: longestTurn}
 	b.firstSeen = lru.New[transactionID, time.Time](maxBlocked)
 	b.projects = lru.New[uuid.UUID, blocker](maxBlocked)
 	return b
@@ -47,7 +47,7 @@ func (b *blockers) note(project uuid.UUID, id transactionID, now time.Time) {
 	if id != 0 {
 		b.firstSeen.Add(id, firstSeen)
 	}
-	b.projects.Add(project, blocker{isSession: now.Sub(firstSeen) >= b.longestTurn})
+	b.projects.Add(project, blocker{isSession: now.Sub(firstSeen) >= b.maxContendedWait})
 }
 
 // noteSession records that a project is blocked by something other than normal contention between gateways.

@@ -30,7 +30,7 @@ func TestCutNetwork_DoesNotKeepRowsLocked(t *testing.T) {
 	tx.scope.addProject(project)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
-	must(t, cutOff.decisions.With(ctx, func(conn *pgx.Conn) error {
+	must(t, cutOff.decisionPool.With(ctx, func(conn *pgx.Conn) error {
 		_, err := cutOff.begin(ctx, conn, tx)
 		wire := conn.PgConn().Frontend()
 		wire.Send(&pgproto3.Parse{Query: "SELECT 'the start of the second round trip'"})

@@ -55,7 +55,7 @@ func testNearGatewayAwaitsItsTurn(t *testing.T, db pgtest.Database) {
 
 	end()
 	must(t, <-granted)
-	if g.lastTurn.Load() == nil {
+	if g.lastContendedCommit.Load() == nil {
 		t.Error("the store hasn't noted that a transaction has committed after a long wait")
 	}
 }
@@ -72,7 +72,7 @@ func testSessionGetsNoSecondTurn(t *testing.T, db pgtest.Database) {
 	defer cancel()
 	g.decideUnblocked(ctx, []*store.Call{newCall(first)})
 	for _, id := range g.blockers.firstSeen.Keys() {
-		g.blockers.firstSeen.Add(id, time.Now().Add(-g.longestTurn()))
+		g.blockers.firstSeen.Add(id, time.Now().Add(-g.maxContendedWait()))
 	}
 
 	// The session doesn't get the turn lane again, even in another project.
@@ -80,7 +80,7 @@ func testSessionGetsNoSecondTurn(t *testing.T, db pgtest.Database) {
 	testkit.Eventually(t, "the request tries again and again", func() bool { return g.slow.Stats().Batches > 1 })
 	end()
 	must(t, <-granted)
-	if turns := g.turns.Stats().Batches; turns > 0 {
+	if turns := g.contended.Stats().Batches; turns > 0 {
 		t.Errorf("the turn lane has run %d batches, want none", turns)
 	}
 
@@ -123,7 +123,7 @@ func testTurnsAreNoOutage(t *testing.T, db pgtest.Database) {
 
 	for _, hasCommitted := range []bool{false, true} {
 		if hasCommitted {
-			g.lastTurn.Store(new(time.Now().Add(time.Hour)))
+			g.lastContendedCommit.Store(new(time.Now().Add(time.Hour)))
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 		_, err := g.Decide(ctx, ratelimit.Charge{Project: uuid.New()}, acquire("key", me))

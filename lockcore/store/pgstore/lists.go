@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// Lists implements history.Host.
+// Lists implements history.UsageAndListsStorage.
 func (h *historyTables) Lists() lists.Storage { return listTable{h} }
 
 // listTable implements lists.Storage.

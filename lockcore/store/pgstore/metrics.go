@@ -9,7 +9,7 @@ import (
 
 // Batches returns batch statistics summed over all lanes.
 func (s *pgStore) Batches() (all store.BatchStats) {
-	for _, lane := range []*store.Batcher{s.fast, s.slow, s.turns} {
+	for _, lane := range []*store.Batcher{s.fast, s.slow, s.contended} {
 		stats := lane.Stats()
 		all.Batches += stats.Batches
 		all.Calls += stats.Calls
@@ -21,8 +21,8 @@ func (s *pgStore) Batches() (all store.BatchStats) {
 // Metrics returns the PostgreSQL-specific metrics.
 func (s *pgStore) Metrics() prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
-		decisions := s.decisions.Stat()
-		chores := s.chores.Stat()
+		decisions := s.decisionPool.Stat()
+		chores := s.maintenancePool.Stat()
 
 		synchronous := 0
 		if s.isSynchronous() {
@@ -33,7 +33,7 @@ func (s *pgStore) Metrics() prometheus.Collector {
 		}
 
 		to <- metric.Counter("gateway_postgres_blocked_total",
-			"Number of times a request was deferred because another session held a lock on its project's row.", s.blocks.Load())
+			"Number of times a request was deferred because another session held a lock on its project's row.", s.deferrals.Load())
 		to <- metric.Counter("gateway_postgres_timeline_setbacks_total",
 			"Number of times a former primary became active again on an older timeline. Leases are lost when this happens.", s.timelineRegressions.Load())
 		to <- metric.Gauge("gateway_postgres_connections", "Open connections.", int(decisions.TotalConns()+chores.TotalConns()))

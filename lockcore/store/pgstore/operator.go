@@ -20,7 +20,7 @@ func (s *pgStore) transactAsOperator(ctx context.Context, wanted scope, change f
 	ctx, cancel := context.WithTimeout(ctx, operatorTimeout)
 	defer cancel()
 
-	return s.transactUnblocked(ctx, transaction{db: s.chores, scope: wanted, rowWait: operatorTimeout / 2, change: func(r *records) error {
+	return s.transactUnblocked(ctx, transaction{db: s.maintenancePool, scope: wanted, rowWait: operatorTimeout / 2, change: func(r *records) error {
 		if len(r.projects) < len(wanted.projects) {
 			return errBlocked
 		}

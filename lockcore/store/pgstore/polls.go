@@ -13,7 +13,7 @@ const (
 )
 
 // PollLimit returns how many polls of one wait queue a gateway should have in flight. It doesn't ask the server.
-func (s *pgStore) PollLimit() int { return pollLimitAt(s.decisions.RoundTrip()) }
+func (s *pgStore) PollLimit() int { return pollLimitAt(s.decisionPool.RoundTrip()) }
 
 func pollLimitAt(roundTrip time.Duration) int {
 	return min(minPollLimit+int(roundTrip/roundTripPerPoll), maxPollLimit)

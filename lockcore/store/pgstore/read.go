@@ -35,7 +35,7 @@ func (s source) openHistory(r audit.Retention) (audit.History, error) {
 // tables, because operators often switch stores when their database is full or read-only.
 func (s *pgStore) read(ctx context.Context, batch *pgx.Batch) error {
 	// Try a writable primary, then a read-only primary, then any host.
-	err := s.chores.Transact(ctx, batch)
+	err := s.maintenancePool.Transact(ctx, batch)
 	if errors.Is(err, postgres.ErrReadOnly) {
 		err = s.readFrom(ctx, source{url: s.config.URL}, batch)
 	}

@@ -78,12 +78,12 @@ type records struct {
 	waited   time.Duration               // how long it took to get the locks
 	projects map[uuid.UUID]*project      // the projects that the transaction has locked
 	skipped  map[uuid.UUID]transactionID // the skipped projects, each with the transaction blocking it
-	leases   table[store.LockID, lease]
+	leases   trackedRows[store.LockID, lease]
 	lines    map[store.LockID]string          // wait queues as they were read
 	queues   map[store.LockID]*waitline.Queue // wait queues that requests have used
-	callers  table[callerID, ratelimit.Window]
-	days     table[callerID, dayRow]
-	windows  table[windowID, windowRow]
+	callers  trackedRows[callerID, ratelimit.Window]
+	days     trackedRows[callerID, dayRow]
+	windows  trackedRows[windowID, windowRow]
 	isFull   bool      // the disk was full recently, so don't add callers to the days or windows table
 	released []string  // notifications to send
 	more     pgx.Batch // extra statements to run before the commit
@@ -105,12 +105,12 @@ type callerID struct{ project, caller uuid.UUID }
 func newRecords() *records {
 	return &records{
 		projects: map[uuid.UUID]*project{},
-		leases:   table[store.LockID, lease]{},
+		leases:   trackedRows[store.LockID, lease]{},
 		lines:    map[store.LockID]string{},
 		queues:   map[store.LockID]*waitline.Queue{},
-		callers:  table[callerID, ratelimit.Window]{},
-		days:     table[callerID, dayRow]{},
-		windows:  table[windowID, windowRow]{},
+		callers:  trackedRows[callerID, ratelimit.Window]{},
+		days:     trackedRows[callerID, dayRow]{},
+		windows:  trackedRows[windowID, windowRow]{},
 	}
 }
 

@@ -8,17 +8,17 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// table holds the loaded and current versions of each row. The zero value represents a row that doesn't exist.
-type table[K, V comparable] map[K]versions[V]
+// trackedRows holds the loaded and current versions of each row. The zero value represents a row that doesn't exist.
+type trackedRows[K, V comparable] map[K]versions[V]
 
 type versions[V any] struct{ loaded, current V }
 
-func (t table[K, V]) load(key K, row V) { t[key] = versions[V]{row, row} }
-func (t table[K, V]) get(key K) V       { return t[key].current }
-func (t table[K, V]) set(key K, row V)  { t[key] = versions[V]{t[key].loaded, row} }
+func (t trackedRows[K, V]) load(key K, row V) { t[key] = versions[V]{row, row} }
+func (t trackedRows[K, V]) get(key K) V       { return t[key].current }
+func (t trackedRows[K, V]) set(key K, row V)  { t[key] = versions[V]{t[key].loaded, row} }
 
 // changed iterates over the rows that have to be saved.
-func (t table[K, V]) changed(yield func(K, V) bool) {
+func (t trackedRows[K, V]) changed(yield func(K, V) bool) {
 	for key, row := range t {
 		if row.current != row.loaded && !yield(key, row.current) {
 			return
@@ -26,7 +26,7 @@ func (t table[K, V]) changed(yield func(K, V) bool) {
 	}
 }
 
-func (t table[K, V]) hasChanges() bool {
+func (t trackedRows[K, V]) hasChanges() bool {
 	for range t.changed {
 		return true
 	}

@@ -42,7 +42,7 @@ const (
 
 // withDistance wraps err so that "gateway check" can diagnose whether network latency caused it.
 func (s *Store) withDistance(err error) error {
-	if err == nil || storeerr.IsLasting(err) {
+	if err == nil || storeerr.IsPermanent(err) {
 		return err
 	}
 	return storeerr.WithDiagnosis(err, s.distanceAdvice)

@@ -42,7 +42,7 @@ func TestDistance_ClusterGetsTimeToNameItsPrimaries(t *testing.T) {
 		{300 * time.Millisecond, 2 * time.Second},
 		{5 * time.Second, 6 * time.Second},
 	} {
-		r.lastCheck.Store(int64(c.lastCheck))
+		r.lastCheckDuration.Store(int64(c.lastCheck))
 		if got := r.topologyTimeout(); got != c.want {
 			t.Errorf("after a check of %v, the timeout is %v, want %v", c.lastCheck, got, c.want)
 		}

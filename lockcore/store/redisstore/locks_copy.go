@@ -93,7 +93,7 @@ func addExported(all store.Snapshot, key string, reply *redis.Cmd) error {
 
 // parseRecord reads a lease in format 2.
 func parseRecord(record string) (lockcore.Lease, error) {
-	r := reader{rest: record}
+	r := replyReader{rest: record}
 	var l lockcore.Result
 	owner, err := uuid.Parse(r.word())
 	r.lease(&l)

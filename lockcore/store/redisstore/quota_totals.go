@@ -87,7 +87,7 @@ func (a *attempt) settleArguments(args []any) []any {
 }
 
 // totals reads n pairs of numbers.
-func (r *reader) totals(n int) (taken, reserved ratelimit.Counts) {
+func (r *replyReader) totals(n int) (taken, reserved ratelimit.Counts) {
 	first := make([]int64, n)
 	second := make([]int64, n)
 	for i := range n {

@@ -37,15 +37,15 @@ func (c releaseCeiling) before(changes []ledger.DueChange) int64 {
 }
 
 // addReleases adds the size of the batch's releases to t.releaseBytes and returns the ceiling to apply to them.
-func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.DueChange) releaseCeiling {
+func (r *restoreResult) addReleases(ctx context.Context, server *redis.Client, batch []ledger.DueChange) releaseCeiling {
 	size := sizeOfReleases(batch)
 	if size == 0 {
 		return allReleases
 	}
 
-	t.releaseBytes += size
+	r.releaseBytes += size
 	switch m := redisinfo.MemoryOf(server.InfoMap(ctx, "memory").Val()); {
-	case m.IsUnlimited(), !m.IsKnown() && t.releaseBytes <= hiddenReleasesSize:
+	case m.IsUnlimited(), !m.IsKnown() && r.releaseBytes <= hiddenReleasesSize:
 		return allReleases
 	case m.IsKnown() && size <= m.Spare(releasesPercent): // restore.lua checks again, but only if scripts can call INFO
 		return releaseCeiling(m.Share(releasesPercent))

@@ -46,18 +46,18 @@ func (w *watcher) resendReleases(server *redis.Client) error {
 
 	// If Redis doesn't report maxmemory, releases have a fixed memory budget. Start with that budget spent, because the
 	// original restore used it up.
-	t := tally{deadline: l.pausedUntil, releaseBytes: hiddenReleasesSize}
+	r := restoreResult{deadline: l.pausedUntil, releaseBytes: hiddenReleasesSize}
 	for batch := range slices.Chunk(next, restoreBatch) {
-		if err := w.restoreChanges(server, e, batch, &t); err != nil {
+		if err := w.restoreChanges(server, e, batch, &r); err != nil {
 			return err
 		}
 	}
-	l.releases = append(l.releases[len(next):], t.leftOut...)
+	l.releases = append(l.releases[len(next):], r.leftOut...)
 
 	// If some released leases reappeared, more may follow, so extend the pause. This can't go on forever, because a
 	// gateway restores each lease only once.
 	var hold time.Duration
-	if t.freed > 0 {
+	if r.freed > 0 {
 		hold = restoreHold
 	}
 	return w.confirmEpoch(e, hold)

@@ -80,7 +80,7 @@ func TestRestore_LeavesOutReleasesIfOthersHaveTakenTheMemory(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "20mb")
 	client := server.Client(t)
-	ceiling := new(tally).addReleases(t.Context(), client, []ledger.DueChange{releaseOf(newWorker(uuid.New()).LockID)})
+	ceiling := new(restoreResult).addReleases(t.Context(), client, []ledger.DueChange{releaseOf(newWorker(uuid.New()).LockID)})
 
 	wantOmitted := func(when string, want uint64) {
 		t.Helper()
@@ -89,7 +89,7 @@ func TestRestore_LeavesOutReleasesIfOthersHaveTakenTheMemory(t *testing.T) {
 		reply, err := client.Eval(t.Context(), restoreSource, keys, args...).Int64Slice()
 		must(t, err)
 
-		var got tally
+		var got restoreResult
 		if got.add(changes, reply); got.omitted != want {
 			t.Errorf("%s, %d releases were left out, want %d", when, got.omitted, want)
 		}
@@ -106,7 +106,7 @@ func TestRestore_BoundsTheMemoryOfReleases(t *testing.T) {
 	client := server.Client(t)
 	batch := []ledger.DueChange{releaseOf(newWorker(uuid.New()).LockID)}
 
-	sent := tally{releaseBytes: hiddenReleasesSize}
+	sent := restoreResult{releaseBytes: hiddenReleasesSize}
 	expect := func(when string, want releaseCeiling) {
 		t.Helper()
 		if got := sent.addReleases(t.Context(), client, batch); got != want {
@@ -208,7 +208,7 @@ func TestRecovery_SendsNoReleaseAgainAfterThePause(t *testing.T) {
 	delayed := releaseOf(w.LockID)
 	delayed.Fence = w.lease.FencingToken
 	e := watcher.latest.Load()
-	must(t, watcher.restoreChanges(g.server.Client(t), e, []ledger.DueChange{delayed}, &tally{deadline: e.pausedUntil}))
+	must(t, watcher.restoreChanges(g.server.Client(t), e, []ledger.DueChange{delayed}, &restoreResult{deadline: e.pausedUntil}))
 
 	settle(t, g.releasing)
 	holders{w}.keepTheirLeases(t, g.releasing)

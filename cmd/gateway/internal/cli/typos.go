@@ -14,7 +14,7 @@ func (p Program) closestCommand(args []string) (name string) {
 		typos := input.Distance(typed, c.Name)
 		isSimilar := typos < closest && typos <= len(typed)/2
 		isOwnGroup := c.Name == args[0] // don't suggest "locks" for "locks shwo"
-		if c.Does != "" && isSimilar && !isOwnGroup {
+		if c.Summary != "" && isSimilar && !isOwnGroup {
 			name = c.Name
 			closest = typos
 		}

@@ -52,7 +52,7 @@ func (a *applier) run(ctx context.Context, steps []step, call func(context.Conte
 	var calls sync.WaitGroup
 	defer calls.Wait()
 
-	running := make(chan struct{}, manager.CallsAtOnce)
+	running := make(chan struct{}, manager.MaxConcurrentCalls)
 	for _, s := range steps {
 		running <- struct{}{}
 		if a.hasFailed() {

@@ -32,7 +32,7 @@ func (p *Plan) Summary() string {
 		len(p.projects), len(p.adoptions), len(p.changes), len(p.ends), p.unchanged)
 }
 
-// Notes describes what the plan skips or assumes. If [Plan.Lacking] returns any keys, the last note introduces them, so
+// Notes describes what the plan skips or assumes. If [Plan.KeysNotInFile] returns any keys, the last note introduces them, so
 // print them right after the notes.
 func (p *Plan) Notes() (notes []string) {
 	for _, n := range slices.Sorted(maps.Keys(p.notes)) {
@@ -44,8 +44,8 @@ func (p *Plan) Notes() (notes []string) {
 	return notes
 }
 
-// Lacking returns one line of text for each live adopted key that is missing from the file.
-func (p *Plan) Lacking() []string { return slices.Sorted(slices.Values(p.notInFile)) }
+// KeysNotInFile returns one line of text for each live adopted key that is missing from the file.
+func (p *Plan) KeysNotInFile() []string { return slices.Sorted(slices.Values(p.notInFile)) }
 
 // describe returns the "gateway key revoke" arguments for key, followed by the project name.
 func (r *registryState) describe(key *manager.Key) string {

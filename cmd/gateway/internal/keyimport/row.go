@@ -61,7 +61,7 @@ func parseRow(c cells) (r Row, err error) {
 
 	// Normalize the name so that the UUID derived from it doesn't depend on how accents are encoded.
 	r = Row{project: norm.NFC.String(c.get(projectColumn)), plan: c.get(planColumn), id: hash.ID()}
-	r.inner = slices.Collect(issuedkey.Readings([]byte(c.get(keyColumn))))[1:]
+	r.inner = slices.Collect(issuedkey.CandidateHashes([]byte(c.get(keyColumn))))[1:]
 
 	if r.revoked, err = parseRevoked(c.get(revokedColumn)); err != nil {
 		return r, err

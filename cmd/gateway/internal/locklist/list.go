@@ -56,7 +56,7 @@ func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 // Summary describes who holds a lock. If the lock records a job's last success, it describes who ran the job and when.
 func Summary(lock locks.Lock) string {
 	if mark.Is(lock.Key) {
-		return "done by " + mark.By(lock.Holder) + " at " + humanize.Clock(lock.AcquiredAt)
+		return "done by " + mark.Worker(lock.Holder) + " at " + humanize.Clock(lock.AcquiredAt)
 	}
 	return "held by " + lock.Holder
 }
@@ -70,7 +70,7 @@ func PrintJSON(out io.Writer, all ...locks.Lock) error {
 			DoneBy string `json:"done_by,omitempty"`
 		}{Lock: lock}
 		if mark.Is(lock.Key) {
-			line.DoneBy = mark.By(lock.Holder)
+			line.DoneBy = mark.Worker(lock.Holder)
 		}
 		if err := encoder.Encode(line); err != nil {
 			return err

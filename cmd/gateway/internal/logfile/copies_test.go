@@ -21,32 +21,32 @@ func TestCopies_RetriesAndSecondLinesAreNone(t *testing.T) {
 		{Summary: "7 more", Time: start, ProjectID: "q"},
 	}
 
-	var c Copies
+	var d DuplicateCounter
 	for pass := range 3 {
 		for _, e := range events {
-			c.Add(&e)
+			d.Add(&e)
 		}
-		if got, isEstimate := c.Count(); got != int64(pass*len(events)) || isEstimate {
+		if got, isEstimate := d.Count(); got != int64(pass*len(events)) || isEstimate {
 			t.Errorf("after pass %d: %d copies (estimate: %v), want exactly %d", pass+1, got, isEstimate, pass*len(events))
 		}
 	}
 }
 
 func TestCopies_FindsADistantOverlapInABoundedSample(t *testing.T) {
-	var c Copies
+	var d DuplicateCounter
 	add := func(events int) {
 		for i := range events {
-			c.Add(&audit.Event{RequestID: strconv.Itoa(i), Time: start.Add(time.Duration(i) * time.Millisecond)})
+			d.Add(&audit.Event{RequestID: strconv.Itoa(i), Time: start.Add(time.Duration(i) * time.Millisecond)})
 		}
 	}
 
 	add(3 * maxSample)
-	if got, _ := c.Count(); got != 0 || len(c.sample) > maxSample {
-		t.Errorf("different events gave %d copies and a sample of %d, want 0 and at most %d", got, len(c.sample), maxSample)
+	if got, _ := d.Count(); got != 0 || len(d.sample) > maxSample {
+		t.Errorf("different events gave %d copies and a sample of %d, want 0 and at most %d", got, len(d.sample), maxSample)
 	}
 
 	add(2000)
-	if got, isEstimate := c.Count(); got < 1700 || got > 2300 || !isEstimate {
+	if got, isEstimate := d.Count(); got < 1700 || got > 2300 || !isEstimate {
 		t.Errorf("the first 2,000 events again gave %d copies (estimate: %v), want an estimate of about 2,000", got, isEstimate)
 	}
 }

@@ -29,8 +29,8 @@ const (
 	maxResponse     = 16 << 20         // bytes; a page holds 1,000 entries of up to about 4 KiB each
 )
 
-// CallsAtOnce is the number of concurrent calls that a Client's connection pool is sized for.
-const CallsAtOnce = 8
+// MaxConcurrentCalls is the number of concurrent calls that a Client's connection pool is sized for.
+const MaxConcurrentCalls = 8
 
 var (
 	// ErrNoRegistry means that the response didn't come from a registry.
@@ -70,7 +70,7 @@ func New(gatewayURL, key string) (*Client, error) {
 
 	c := &Client{base: u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/") + "/registry", key: key}
 	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:errcheck,forcetypeassert // the type is known
-	transport.MaxIdleConnsPerHost = CallsAtOnce
+	transport.MaxIdleConnsPerHost = MaxConcurrentCalls
 	transport.DialContext = dialer.DialContext
 	transport.Proxy = dialer.Proxy
 	c.http.Transport = transport

@@ -73,7 +73,7 @@ func (c *Client) Adopt(ctx context.Context, project uuid.UUID, id string, adopti
 func (c *Client) Issue(ctx context.Context, project uuid.UUID, grant Grant) (Key, error) {
 	var k Key
 	err := c.do(ctx, call{http.MethodPost, projectPath(project) + "/keys", grant, &k, func() bool {
-		return k.isValid() && k.Project == project && issuedkey.IsWhole([]byte(k.Secret))
+		return k.isValid() && k.Project == project && issuedkey.IsWellFormed([]byte(k.Secret))
 	}})
 	return k, err
 }

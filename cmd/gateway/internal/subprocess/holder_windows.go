@@ -108,8 +108,8 @@ func (h *Holder) Kill() {
 // Leftover always returns "" because on Windows the holder only tracks the number of processes.
 func (h *Holder) Leftover() string { return "" }
 
-// Death always returns "" because Windows doesn't kill processes with signals.
-func (h *Holder) Death() string { return "" }
+// FatalSignal always returns "" because Windows doesn't kill processes with signals.
+func (h *Holder) FatalSignal() string { return "" }
 
 // WasInterrupted reports whether Ctrl-C was pressed.
 func (h *Holder) WasInterrupted() bool { return h.interrupted.Load() }

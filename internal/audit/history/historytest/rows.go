@@ -11,7 +11,7 @@ import (
 
 // runRows tests the usage data and lists stored alongside the history.
 func runRows(t *testing.T, keeper audit.Keeper) {
-	rows := history.RowsBeside(Open(t, keeper, audit.Retention{}))
+	rows := history.UsageAndListsOf(Open(t, keeper, audit.Retention{}))
 	if !rows.Shared {
 		t.Fatal("the rows are in memory")
 	}

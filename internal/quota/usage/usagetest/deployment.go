@@ -154,22 +154,22 @@ func (d *deployment) checkBill(project uuid.UUID, within time.Time, harmless boo
 		served.Credits += r.Credits
 	}
 
-	answer, err := d.gateways[0].Read(d.t.Context(), usage.Query{Since: month.Start, Until: month.End, Project: project, Verify: true})
+	result, err := d.gateways[0].Read(d.t.Context(), usage.Query{Since: month.Start, Until: month.End, Project: project, Verify: true})
 	d.must(err)
-	for _, row := range answer.Rows {
+	for _, row := range result.Rows {
 		billed = usage.Amount{Requests: row.Requests, Credits: row.Credits}
 	}
 
 	isTooHigh := billed.Requests > served.Requests || billed.Credits > served.Credits
-	warns := len(answer.Caveats) > 0
+	warns := len(result.Caveats) > 0
 	if isTooHigh || (billed != served && !warns) {
-		d.t.Errorf("at %s, the bill for %v has %+v of %+v, and lacks %q", time.Now().UTC(), month, billed, served, answer.Caveats)
+		d.t.Errorf("at %s, the bill for %v has %+v of %+v, and lacks %q", time.Now().UTC(), month, billed, served, result.Caveats)
 	}
 	if harmless && warns {
-		d.t.Errorf("at %s, the bill for %v lacks %q, although nothing was lost", time.Now().UTC(), month, answer.Caveats)
+		d.t.Errorf("at %s, the bill for %v lacks %q, although nothing was lost", time.Now().UTC(), month, result.Caveats)
 	}
 
-	if balance := d.gateways[1].Balance(project, billingDays[project]); balance.Month == month && balance.ThisMonth != billed {
-		d.t.Errorf("at %s, the limits count %+v for %v, but the bill has %+v", time.Now().UTC(), balance.ThisMonth, month, billed)
+	if balance := d.gateways[1].Balance(project, billingDays[project]); balance.BillingMonth == month && balance.ThisBillingMonth != billed {
+		d.t.Errorf("at %s, the limits count %+v for %v, but the bill has %+v", time.Now().UTC(), balance.ThisBillingMonth, month, billed)
 	}
 }

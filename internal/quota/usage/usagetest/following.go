@@ -157,8 +157,8 @@ func (f *following) compare(when string, followers []*gateway) {
 	}
 }
 
-func without(all, others []usage.Share) []usage.Share {
-	return slices.DeleteFunc(slices.Clone(all), func(s usage.Share) bool { return slices.Contains(others, s) })
+func without(all, others []usage.QuotaUse) []usage.QuotaUse {
+	return slices.DeleteFunc(slices.Clone(all), func(u usage.QuotaUse) bool { return slices.Contains(others, u) })
 }
 
 func (f *following) startOld() *gateway {

@@ -53,13 +53,13 @@ func Name(c lockcore.Command) string {
 	frees := c.Op == lockcore.Release || c.Op == lockcore.ForceRelease
 	counts := c.Op == lockcore.Read && c.CountWaiters
 	if frees || counts || c.Poll.Gateway != 0 {
-		return slots.RangeOf(c.Key, c.Slots).Line()
+		return slots.RangeOf(c.Key, c.Slots).LineName()
 	}
 	return ""
 }
 
 // NameOf returns the name of a lock's wait queue.
-func NameOf(key string) string { return slots.RangeOf(key, 0).Line() }
+func NameOf(key string) string { return slots.RangeOf(key, 0).LineName() }
 
 // CountWaiters fills in the Waiting field of each lock. It calls recordOf to look up a queue's record by name. Each
 // queue is looked up only once, even if several slots share it.
@@ -102,21 +102,21 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 
 // Serve is like the [Serve] function, but uses q instead of before.Line. Call [Queue.Record] to get the updated queue.
 func (q *Queue) Serve(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) Outcome {
-	v := visit{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}
-	v.Records = before
-	v.Leases = slices.Clone(before.Leases)
+	s := serveState{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}
+	s.Records = before
+	s.Leases = slices.Clone(before.Leases)
 	if command.Job.Marked {
-		v.Leases = v.Leases[:1] // the job's mark isn't a lock, so keep it from being offered to a waiter
+		s.Leases = s.Leases[:1] // the job's mark isn't a lock, so keep it from being offered to a waiter
 	}
-	if !v.leavesLineAlone(q) {
-		v.line = q.edit(v.ms)
+	if !s.leavesLineAlone(q) {
+		s.line = q.edit(s.ms)
 	}
 
-	chosen, state, step := v.choose()
+	chosen, state, step := s.choose()
 
 	// A poll that continues a long wait isn't counted, but its response still shows the project's real limit.
 	limit := charge.Limit
-	if v.report.Free {
+	if s.report.Free {
 		charge.Limit = ratelimit.Unlimited
 	}
 	after, d := store.Apply(store.Records{Lock: state, Quota: before.Quota}, charge, step, now)
@@ -125,35 +125,35 @@ func (q *Queue) Serve(before Records, charge ratelimit.Charge, command lockcore.
 		return Outcome{Records: before, Decision: d}
 	}
 
-	d.Lease.Verdict = correct(d.Lease.Verdict, state.Lease)
-	v.Leases[chosen] = after.Lock.Lease
-	v.LastFencingToken = after.Lock.LastFencingToken
-	v.Quota = after.Quota
-	v.Decision = d
+	d.Lease.Verdict = correctTakeover(d.Lease.Verdict, state.Lease)
+	s.Leases[chosen] = after.Lock.Lease
+	s.LastFencingToken = after.Lock.LastFencingToken
+	s.Quota = after.Quota
+	s.Decision = d
 
 	if !command.Job.Marked {
-		v.settle(chosen, q)
-		return v.Outcome
+		s.settle(chosen, q)
+		return s.Outcome
 	}
 
 	// v.settle offers every free entry in v.Leases to the waiters, so append the job's mark only afterward.
-	jobMark := v.stepMark(before.Leases[1])
-	v.settle(chosen, q)
-	v.Leases = append(v.Leases, jobMark)
-	return v.Outcome
+	jobMark := s.stepMark(before.Leases[1])
+	s.settle(chosen, q)
+	s.Leases = append(s.Leases, jobMark)
+	return s.Outcome
 }
 
 // stepMark applies the command to a job's mark and returns the mark's new record.
-func (v *visit) stepMark(before lockcore.Lease) lockcore.Lease {
-	endsOwnLease := v.Decision.Ended.Held() && !v.Decision.Ended.Reserved()
-	after, result := marks.Step(lockcore.State{Lease: before, LastFencingToken: v.LastFencingToken}, v.command, endsOwnLease, v.now)
-	v.LastFencingToken = after.LastFencingToken
-	v.Decision.Mark = result
+func (s *serveState) stepMark(before lockcore.Lease) lockcore.Lease {
+	endsOwnLease := s.Decision.Ended.Held() && !s.Decision.Ended.Reserved()
+	after, result := marks.Step(lockcore.State{Lease: before, LastFencingToken: s.LastFencingToken}, s.command, endsOwnLease, s.now)
+	s.LastFencingToken = after.LastFencingToken
+	s.Decision.Mark = result
 	return after.Lease
 }
 
-// visit holds the working state of one Serve call.
-type visit struct {
+// serveState holds the working state of one Serve call.
+type serveState struct {
 	Outcome
 	command lockcore.Command
 	locks   slots.Range
@@ -166,46 +166,50 @@ type visit struct {
 
 // polls reports whether the command is an acquire that waits in the queue. The leaves method reports whether
 // it's a release that takes a waiter out of the queue early.
-func (v *visit) polls() bool  { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Acquire }
-func (v *visit) leaves() bool { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Release }
+func (s *serveState) polls() bool {
+	return s.command.Poll.Gateway != 0 && s.command.Op == lockcore.Acquire
+}
+func (s *serveState) leaves() bool {
+	return s.command.Poll.Gateway != 0 && s.command.Op == lockcore.Release
+}
 
 // leavesLineAlone reports whether the command is a release that neither frees a lock nor ends a wait, so that the queue
 // needn't be decoded. When a crowd gives up, that's true of every waiter without a place.
-func (v *visit) leavesLineAlone(q *Queue) bool {
-	if v.command.Op != lockcore.Release || v.leaves() {
+func (s *serveState) leavesLineAlone(q *Queue) bool {
+	if s.command.Op != lockcore.Release || s.leaves() {
 		return false
 	}
-	isHeldByOther := !isFree(v.Leases[0], v.now) && v.Leases[0].Owner != v.command.Owner
-	return isHeldByOther && !q.mayContain(v.command.Waiter)
+	isHeldByOther := !isFree(s.Leases[0], s.now) && s.Leases[0].Owner != s.command.Owner
+	return isHeldByOther && !q.mayContain(s.command.Waiter)
 }
 
 // choose returns the index of the lock to act on, along with the state and command to pass to lockcore.Step.
-func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
-	state := lockcore.State{LastFencingToken: v.LastFencingToken, Leases: v.Held}
+func (s *serveState) choose() (int, lockcore.State, lockcore.Command) {
+	state := lockcore.State{LastFencingToken: s.LastFencingToken, Leases: s.Held}
 	chosen := 0
-	step := v.command
+	step := s.command
 
 	switch {
-	case v.leaves():
-		v.leave()
+	case s.leaves():
+		s.leave()
 		step = lockcore.Command{Op: lockcore.NoOp}
-	case v.polls() && v.findsWaitEnded():
-		v.report.Ended = true
-		v.dropReservation()
+	case s.polls() && s.findsWaitEnded():
+		s.report.Ended = true
+		s.dropReservation()
 		step.Owner = uuid.Nil // makes Step refuse the acquire regardless of the lock's state
 		step.Waiting = lockcore.Queued
-	case v.polls():
-		v.enter()
-		chosen, step.Waiting = v.pick()
+	case s.polls():
+		s.enter()
+		chosen, step.Waiting = s.pick()
 	case step.Op == lockcore.Acquire && step.Slots > 0:
-		chosen, step.Waiting = v.pick()
+		chosen, step.Waiting = s.pick()
 	}
 
-	state.Lease = v.Leases[chosen]
+	state.Lease = s.Leases[chosen]
 	// The caller is claiming its reservation. End the reservation first, so that Step sees a free lock and doesn't
 	// count it twice against the project's lease limit.
-	if v.report.Claimed {
-		state.Lease = lapsed(state.Lease, v.now)
+	if s.report.Claimed {
+		state.Lease = lapsed(state.Lease, s.now)
 		state.Leases--
 	}
 	return chosen, state, step
@@ -214,27 +218,27 @@ func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
 // pick chooses the lock for an acquire. It prefers the caller's own lease, then its reservation, then a free lock that
 // no earlier waiter is entitled to. If there is no such lock, pick returns the one that expires soonest, along with
 // lockcore.Queued.
-func (v *visit) pick() (int, lockcore.Waiting) {
-	isOwn := func(l lockcore.Lease) bool { return l.Owner == v.command.Owner && !isFree(l, v.now) }
-	if i := slices.IndexFunc(v.Leases, isOwn); i >= 0 {
+func (s *serveState) pick() (int, lockcore.Waiting) {
+	isOwn := func(l lockcore.Lease) bool { return l.Owner == s.command.Owner && !isFree(l, s.now) }
+	if i := slices.IndexFunc(s.Leases, isOwn); i >= 0 {
 		return i, lockcore.First
 	}
-	if i := v.reservation(); i >= 0 {
-		v.report.Claimed = true
+	if i := s.reservation(); i >= 0 {
+		s.report.Claimed = true
 		return i, lockcore.First
 	}
 
 	// Assign the free locks to waiters in queue order. The caller gets the first lock that doesn't go to a waiter ahead of it.
-	inFront := slotAssigner{line: &v.line, ms: v.ms}
+	inFront := slotAssigner{line: &s.line, ms: s.ms}
 	soonest := 0
-	for i, lease := range v.Leases {
-		if lease.ExpiresAt.Before(v.Leases[soonest].ExpiresAt) {
+	for i, lease := range s.Leases {
+		if lease.ExpiresAt.Before(s.Leases[soonest].ExpiresAt) {
 			soonest = i
 		}
-		if !isFree(lease, v.now) {
+		if !isFree(lease, s.now) {
 			continue
 		}
-		if next := inFront.next(v.locks.First + i); next < 0 || next >= v.own {
+		if next := inFront.next(s.locks.First + i); next < 0 || next >= s.own {
 			return i, lockcore.First
 		}
 	}
@@ -242,171 +246,171 @@ func (v *visit) pick() (int, lockcore.Waiting) {
 }
 
 // reservation returns the index of the lock that is reserved for the caller, or -1.
-func (v *visit) reservation() int {
-	return slices.IndexFunc(v.Leases, func(l lockcore.Lease) bool { return isReservedFor(l, v.command.Waiter, v.now) })
+func (s *serveState) reservation() int {
+	return slices.IndexFunc(s.Leases, func(l lockcore.Lease) bool { return isReservedFor(l, s.command.Waiter, s.now) })
 }
 
 // dropReservation expires the caller's reservation, if any.
-func (v *visit) dropReservation() {
-	if i := v.reservation(); i >= 0 {
-		v.Leases[i] = lapsed(v.Leases[i], v.now)
+func (s *serveState) dropReservation() {
+	if i := s.reservation(); i >= 0 {
+		s.Leases[i] = lapsed(s.Leases[i], s.now)
 	}
 }
 
 // findsWaitEnded reports whether the command is a repeat poll for a wait that was ended by a release.
-func (v *visit) findsWaitEnded() bool {
-	isRepeat := v.command.Poll.Ticket != 0
-	i := v.line.find(v.command.Waiter)
-	return isRepeat && i >= 0 && v.line.places[i].state == ended
+func (s *serveState) findsWaitEnded() bool {
+	isRepeat := s.command.Poll.Ticket != 0
+	i := s.line.find(s.command.Waiter)
+	return isRepeat && i >= 0 && s.line.places[i].state == ended
 }
 
 // endWait ends the wait that uses this release's lock token and reports whether there was one. A release covers only
 // one slot. If the waiter has a reservation on another slot, its pending acquire drops that reservation later.
-func (v *visit) endWait() bool {
-	i := v.line.find(v.command.Waiter)
-	if i < 0 || v.line.places[i].state == ended {
+func (s *serveState) endWait() bool {
+	i := s.line.find(s.command.Waiter)
+	if i < 0 || s.line.places[i].state == ended {
 		return false
 	}
 
-	p := &v.line.places[i]
+	p := &s.line.places[i]
 	p.state = ended
-	p.makeAbsent(v.ms)
-	v.dropReservation()
-	v.Notices = append(v.Notices, Notice{Key: v.command.Key, Waiter: p.waiter})
+	p.makeAbsent(s.ms)
+	s.dropReservation()
+	s.Notices = append(s.Notices, Notice{Key: s.command.Key, Waiter: p.waiter})
 	return true
 }
 
 // enter adds or updates the caller's place.
-func (v *visit) enter() {
-	poll, l := v.command.Poll, &v.line
+func (s *serveState) enter() {
+	poll, l := s.command.Poll, &s.line
 	p := place{
-		waiter:  v.command.Waiter,
-		until:   v.ms + poll.Left.Milliseconds(),
+		waiter:  s.command.Waiter,
+		until:   s.ms + poll.Left.Milliseconds(),
 		ticket:  poll.Ticket,
 		gateway: poll.Gateway,
-		first:   uint8(v.locks.First), //nolint:gosec // at most slots.Max
-		last:    uint8(v.locks.Last),  //nolint:gosec // at most slots.Max
+		first:   uint8(s.locks.First), //nolint:gosec // at most slots.Max
+		last:    uint8(s.locks.Last),  //nolint:gosec // at most slots.Max
 	}
 
-	v.own = l.find(p.waiter)
-	if v.own >= 0 && l.places[v.own].state == ended { // the new wait starts at the back
-		l.places = slices.Delete(l.places, v.own, v.own+1)
-		v.own = -1
+	s.own = l.find(p.waiter)
+	if s.own >= 0 && l.places[s.own].state == ended { // the new wait starts at the back
+		l.places = slices.Delete(l.places, s.own, s.own+1)
+		s.own = -1
 	}
 
 	// A waiter that is already in the queue keeps its ticket. One that lost its place rejoins with the ticket in its
 	// poll. A new waiter goes to the back.
-	if v.own >= 0 {
-		old := l.places[v.own]
-		v.report.Free = poll.Ticket == 0 && old.state == earnedFree && old.isPaused(v.ms)
+	if s.own >= 0 {
+		old := l.places[s.own]
+		s.report.Free = poll.Ticket == 0 && old.state == earnedFree && old.isPaused(s.ms)
 		p.ticket = old.ticket
-		l.places[v.own] = p
+		l.places[s.own] = p
 	} else {
-		v.report.Returned = poll.Ticket != 0
+		s.report.Returned = poll.Ticket != 0
 		if poll.Ticket == 0 {
-			p.ticket = l.newTicket(v.now.UnixMicro())
+			p.ticket = l.newTicket(s.now.UnixMicro())
 		}
-		v.own = l.insert(p)
+		s.own = l.insert(p)
 	}
 
-	v.report.Ticket = p.ticket
+	s.report.Ticket = p.ticket
 	if poll.Oldest {
-		v.dropStale()
+		s.dropStale()
 	}
 }
 
 // dropStale cleans up after requests that ended without notifying the store. It runs when the caller is its gateway's
 // oldest request for this slot range. Any earlier place with the same gateway and range must then be stale, so
 // dropStale marks it as absent.
-func (v *visit) dropStale() {
-	own := v.line.places[v.own]
-	for i := range v.own {
-		p := &v.line.places[i]
+func (s *serveState) dropStale() {
+	own := s.line.places[s.own]
+	for i := range s.own {
+		p := &s.line.places[i]
 		if p.gateway == own.gateway && p.first == own.first && p.last == own.last {
-			p.makeAbsent(v.ms)
+			p.makeAbsent(s.ms)
 		}
 	}
 }
 
 // leave marks the caller's place as absent and expires its reservation. Leaving never ends a real lease, because
 // v.choose replaces the release command with a NoOp.
-func (v *visit) leave() {
-	if i := v.line.find(v.command.Waiter); i >= 0 {
-		p := &v.line.places[i]
-		if p.gateway != v.command.Poll.Gateway { // a newer request with this lock token is waiting at another gateway
+func (s *serveState) leave() {
+	if i := s.line.find(s.command.Waiter); i >= 0 {
+		p := &s.line.places[i]
+		if p.gateway != s.command.Poll.Gateway { // a newer request with this lock token is waiting at another gateway
 			return
 		}
-		p.makeAbsent(v.ms)
-		if v.command.Poll.Long && p.state != ended {
+		p.makeAbsent(s.ms)
+		if s.command.Poll.Long && p.state != ended {
 			p.state = earnedFree
 		}
 	}
-	v.dropReservation()
+	s.dropReservation()
 }
 
 // settle updates the queue after Step has run on the chosen lock.
-func (v *visit) settle(chosen int, q *Queue) {
-	result := &v.Decision.Lease
+func (s *serveState) settle(chosen int, q *Queue) {
+	result := &s.Decision.Lease
 	refused := result.Verdict == lockcore.LockHeld
-	hasPlace := v.own >= 0
+	hasPlace := s.own >= 0
 	if hasPlace {
-		v.updateOwnPlace(refused)
+		s.updateOwnPlace(refused)
 	}
 
-	waits := v.polls() || v.leaves()
+	waits := s.polls() || s.leaves()
 	if waits {
-		v.line.see(v.heartbeat(hasPlace && refused))
+		s.line.recordHeartbeat(s.heartbeat(hasPlace && refused))
 	}
 
 	// A plain release also ends any wait that uses its lock token. Free locks then go to the next waiters.
-	endsWait := !waits && v.command.Op == lockcore.Release && v.endWait()
+	endsWait := !waits && s.command.Op == lockcore.Release && s.endWait()
 	if waits || endsWait || result.Verdict == lockcore.Released {
-		v.reserveFreeLocks()
+		s.reserveFreeLocks()
 	}
 
 	if waits { // other requests never add a place
-		v.line.trim(v.ms)
+		s.line.trim(s.ms)
 	}
 
 	// The queue changes only if the caller is a waiter or a waiter has to be notified.
-	if waits || len(v.Notices) > 0 {
-		q.save(v.line)
+	if waits || len(s.Notices) > 0 {
+		q.save(s.line)
 	}
 
-	v.describe(chosen)
+	s.describe(chosen)
 }
 
 // describe fills in the queue-related fields of the decision.
-func (v *visit) describe(chosen int) {
-	result := &v.Decision.Lease
-	if v.polls() && result.Verdict == lockcore.LockHeld {
-		v.report.Placed = !v.report.Ended && v.line.find(v.command.Waiter) >= 0
-		*result = store.Observe(v.Leases[chosen], v.now) // if the lock was free, it may be reserved by now
+func (s *serveState) describe(chosen int) {
+	result := &s.Decision.Lease
+	if s.polls() && result.Verdict == lockcore.LockHeld {
+		s.report.Placed = !s.report.Ended && s.line.find(s.command.Waiter) >= 0
+		*result = store.Observe(s.Leases[chosen], s.now) // if the lock was free, it may be reserved by now
 		result.Verdict = lockcore.LockHeld
 	}
 
-	if v.command.Op == lockcore.Read && v.command.CountWaiters && result.Held() {
-		result.Waiting = v.line.waiting(v.locks.First, v.ms)
+	if s.command.Op == lockcore.Read && s.command.CountWaiters && result.Held() {
+		result.Waiting = s.line.waiting(s.locks.First, s.ms)
 	}
-	if v.command.Op == lockcore.Acquire && v.command.Slots > 0 {
-		v.report.Slot = v.locks.First + chosen
+	if s.command.Op == lockcore.Acquire && s.command.Slots > 0 {
+		s.report.Slot = s.locks.First + chosen
 	}
-	v.report.Claimed = v.report.Claimed && result.Held()
-	v.Decision.Turn = v.report
+	s.report.Claimed = s.report.Claimed && result.Held()
+	s.Decision.Turn = s.report
 }
 
 // updateOwnPlace removes the caller from the queue, unless it was refused because the lock is held. A refused caller
 // keeps its place, which is paused if the poll has timed out.
-func (v *visit) updateOwnPlace(refused bool) {
+func (s *serveState) updateOwnPlace(refused bool) {
 	if !refused {
-		v.line.places = slices.Delete(v.line.places, v.own, v.own+1)
+		s.line.places = slices.Delete(s.line.places, s.own, s.own+1)
 		return
 	}
 
-	v.report.Position = v.line.position(v.own, v.ms)
-	switch p := &v.line.places[v.own]; {
-	case p.until > v.ms: // still polling
-	case v.command.Poll.Long:
+	s.report.Position = s.line.position(s.own, s.ms)
+	switch p := &s.line.places[s.own]; {
+	case p.until > s.ms: // still polling
+	case s.command.Poll.Long:
 		p.state = earnedFree
 	default:
 		p.state = finished
@@ -414,9 +418,9 @@ func (v *visit) updateOwnPlace(refused bool) {
 }
 
 // heartbeat returns a new heartbeat for the caller's gateway.
-func (v *visit) heartbeat(keepsPlace bool) gateway {
-	poll := v.command.Poll
-	g := gateway{id: poll.Gateway, seen: v.ms, waiters: uint32(poll.Others)} //nolint:gosec // bounded by the connections
+func (s *serveState) heartbeat(keepsPlace bool) gateway {
+	poll := s.command.Poll
+	g := gateway{id: poll.Gateway, seen: s.ms, waiters: uint32(poll.Others)} //nolint:gosec // bounded by the connections
 	if keepsPlace && poll.Left.Milliseconds() > 0 {
 		g.waiters++
 	}
@@ -425,24 +429,24 @@ func (v *visit) heartbeat(keepsPlace bool) gateway {
 
 // reserveFreeLocks reserves each free lock for the first present waiter that can use it. It then marks that waiter as
 // absent. If the waiter never claims the lock, it is skipped next time instead of delaying the others again.
-func (v *visit) reserveFreeLocks() {
-	waiters := slotAssigner{line: &v.line, ms: v.ms}
-	for i, lease := range v.Leases {
-		if !isFree(lease, v.now) {
+func (s *serveState) reserveFreeLocks() {
+	waiters := slotAssigner{line: &s.line, ms: s.ms}
+	for i, lease := range s.Leases {
+		if !isFree(lease, s.now) {
 			continue
 		}
-		slot := v.locks.First + i
+		slot := s.locks.First + i
 		next := waiters.next(slot)
 		if next < 0 {
 			continue
 		}
 
-		p := &v.line.places[next]
-		p.makeAbsent(v.ms)
-		state := reserve(lockcore.State{Lease: lease, LastFencingToken: v.LastFencingToken}, p.waiter, v.now)
-		v.Leases[i] = state.Lease
-		v.LastFencingToken = state.LastFencingToken
-		v.Notices = append(v.Notices, Notice{Key: slots.Key(v.locks.Base, slot), Waiter: p.waiter})
-		v.report.Reservations++
+		p := &s.line.places[next]
+		p.makeAbsent(s.ms)
+		state := reserve(lockcore.State{Lease: lease, LastFencingToken: s.LastFencingToken}, p.waiter, s.now)
+		s.Leases[i] = state.Lease
+		s.LastFencingToken = state.LastFencingToken
+		s.Notices = append(s.Notices, Notice{Key: slots.Key(s.locks.Base, slot), Waiter: p.waiter})
+		s.report.Reservations++
 	}
 }

@@ -4,11 +4,11 @@ import "slices"
 
 // These durations are in milliseconds.
 const (
-	silence     = 2000   // time without a heartbeat before a gateway is considered dead
-	longestPoll = 60_000 // maximum poll duration; a poll that seems longer means the clock was set back
-	keepAbsent  = 65_000 // how long a place is kept after its poll has ended
-	pause       = 5000   // maximum gap between two polls of the same wait
-	shortPause  = 500    // how long a waiter between polls is still included in queue positions
+	heartbeatTimeout = 2000   // time without a heartbeat before a gateway is considered dead
+	longestPoll      = 60_000 // maximum poll duration; a poll that seems longer means the clock was set back
+	keepAbsent       = 65_000 // how long a place is kept after its poll has ended
+	pause            = 5000   // maximum gap between two polls of the same wait
+	shortPause       = 500    // how long a waiter between polls is still included in queue positions
 )
 
 const (
@@ -73,8 +73,8 @@ func open(record string, ms int64) line {
 // prune drops stale gateways and places.
 func (l *line) prune(ms int64) {
 	l.gateways = slices.DeleteFunc(l.gateways, func(g gateway) bool {
-		isDead := ms >= g.seen+silence
-		clockWentBack := g.seen >= ms+silence
+		isDead := ms >= g.seen+heartbeatTimeout
+		clockWentBack := g.seen >= ms+heartbeatTimeout
 		return isDead || clockWentBack
 	})
 	l.places = slices.DeleteFunc(l.places, func(p place) bool {
@@ -122,8 +122,8 @@ func (l *line) newTicket(micros int64) int64 {
 	return max(micros, l.places[len(l.places)-1].ticket+1)
 }
 
-// see records a gateway's heartbeat.
-func (l *line) see(g gateway) {
+// recordHeartbeat records a gateway's heartbeat.
+func (l *line) recordHeartbeat(g gateway) {
 	if i := slices.IndexFunc(l.gateways, func(known gateway) bool { return known.id == g.id }); i >= 0 {
 		l.gateways[i] = g
 	} else {

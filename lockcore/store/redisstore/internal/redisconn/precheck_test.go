@@ -16,7 +16,7 @@ import (
 
 func openAsOnWindows(t *testing.T, url, mode string) redis.UniversalClient {
 	t.Helper()
-	client, err := openOn("windows", Config{URL: url, Mode: mode, Timeout: timeout, PoolSize: 4})
+	client, err := openForOS("windows", Config{URL: url, Mode: mode, Timeout: timeout, PoolSize: 4})
 	must(t, err)
 	t.Cleanup(func() { _ = client.Close() })
 	return client
@@ -74,8 +74,8 @@ func TestPrecheck_ClosedConnectionsCostNoRequest(t *testing.T) {
 
 // afterHello is a hook that calls a function in the middle of a connection's setup.
 type afterHello struct {
-	slotsOnly // for its other methods, which do nothing
-	do        func()
+	clusterSlotsHook // for its other methods, which do nothing
+	do               func()
 }
 
 func (h afterHello) ProcessHook(next redis.ProcessHook) redis.ProcessHook {

@@ -34,9 +34,9 @@ type Config struct {
 }
 
 // Open returns a client without connecting, so it succeeds even if the server is down. Errors never include the URL.
-func Open(c Config) (redis.UniversalClient, error) { return openOn(runtime.GOOS, c) }
+func Open(c Config) (redis.UniversalClient, error) { return openForOS(runtime.GOOS, c) }
 
-func openOn(system string, c Config) (redis.UniversalClient, error) {
+func openForOS(system string, c Config) (redis.UniversalClient, error) {
 	o, ignored, err := parseURL(c.URL, c.Mode)
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func openOn(system string, c Config) (redis.UniversalClient, error) {
 	client := redis.NewUniversalClient(o)
 	if cluster, ok := client.(*redis.ClusterClient); ok {
 		cluster.OnNewNode(func(node *redis.Client) {
-			node.AddHook(slotsOnly{})
+			node.AddHook(clusterSlotsHook{})
 			addHooks(node, new(atomic.Uint64))
 		})
 	} else {

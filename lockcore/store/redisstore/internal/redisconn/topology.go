@@ -9,14 +9,14 @@ import (
 
 var errShardsUnused = errors.New("the gateway reads a cluster's topology with CLUSTER SLOTS")
 
-// slotsOnly is a hook that fails CLUSTER SHARDS so that go-redis falls back to CLUSTER SLOTS for the cluster topology.
+// clusterSlotsHook is a hook that fails CLUSTER SHARDS so that go-redis falls back to CLUSTER SLOTS for the cluster topology.
 //
 // The store isolates shards by looking up which primary owns a slot, and the lookup must work even if that primary is
 // down. With CLUSTER SHARDS, go-redis returns an error in that case, and it keeps listing a primary that a failover has
 // replaced. In addition, the documented ACL allows only CLUSTER SLOTS.
-type slotsOnly struct{}
+type clusterSlotsHook struct{}
 
-func (slotsOnly) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+func (clusterSlotsHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, command redis.Cmder) error {
 		if _, isShards := command.(*redis.ClusterShardsCmd); !isShards {
 			return next(ctx, command)
@@ -31,8 +31,8 @@ func (slotsOnly) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	}
 }
 
-func (slotsOnly) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+func (clusterSlotsHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
 	return next
 }
 
-func (slotsOnly) DialHook(next redis.DialHook) redis.DialHook { return next }
+func (clusterSlotsHook) DialHook(next redis.DialHook) redis.DialHook { return next }

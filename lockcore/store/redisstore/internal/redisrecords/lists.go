@@ -23,7 +23,7 @@ var (
 	swapRows       = redis.NewScript(swapRowsSource)
 )
 
-// Lists implements history.Host.
+// Lists implements history.UsageAndListsStorage.
 func (s Storage) Lists() lists.Storage { return listKeys{s.client} }
 
 // listKeys implements lists.Storage.

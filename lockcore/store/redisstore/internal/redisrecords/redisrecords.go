@@ -9,7 +9,7 @@ package redisrecords
 
 import "github.com/redis/go-redis/v9"
 
-// Storage implements history.Storage and history.Host.
+// Storage implements history.Storage and history.UsageAndListsStorage.
 type Storage struct {
 	client    redis.UniversalClient
 	evictions *evictions

@@ -75,7 +75,7 @@ func (u *logUser) write(times int) {
 func (u *logUser) writeOnly(unit usage.Unit) {
 	b := u.batch(oneRequest)
 	b.Finest = unit
-	b.Only = true
+	b.SkipRollup = true
 	b.IsLogged = false
 	usagetest.AddAll(u.t, u, b)
 }
