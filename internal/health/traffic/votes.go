@@ -24,7 +24,7 @@ const (
 	minVoters    = 3  // if fewer customers were active in the last minute, older votes count too
 	toleratedBad = 10 // a 30-second outage raises a problem only if more than this many requests failed
 
-	// An API in a crash loop may never be down for 30 seconds straight. To catch it, a poll also raises a problem if
+	// An API in a crash loop may never be down for 30 seconds straight. To catch it, a tally also raises a problem if
 	// badChecksToRaise of its last rememberedChecks checks were unhealthy.
 	rememberedChecks = 18
 	badChecksToRaise = 11
@@ -55,7 +55,7 @@ func (t *voteTally) add(now tick, project uuid.UUID, c counts) {
 	t.votes[project] = vote{now, c.badIfAffected(), c.cause}
 }
 
-// voteResult is the outcome of a poll at one check.
+// voteResult is the outcome of a vote at one check.
 type voteResult struct {
 	voters      int
 	affected    int   // number of affected voters
@@ -63,7 +63,7 @@ type voteResult struct {
 	newBad      int   // how many of those failed since the last check
 	cause       Cause // most common cause among affected voters
 	last        tick  // tick of the last request
-	isAnonymous bool  // true if this is the result of the anonymous poll
+	isAnonymous bool  // true if this is the result of the anonymous tally
 
 	mostAffected bool
 	shouldRaise  bool // true if most voters have been affected long enough to raise a problem
@@ -170,7 +170,7 @@ func (a *alarm) update(r voteResult) (shown voteResult, isOn bool) {
 	return a.shown, a.isOn
 }
 
-// routeVotes holds the votes for one route. Anonymous requests get a separate poll because anyone can send them.
+// routeVotes holds the votes for one route. Anonymous requests get a separate tally because anyone can send them.
 type routeVotes struct {
 	customers, anonymous voteTally
 	customerHidden       tick // last check that saw a failed request with HidesCustomer set
@@ -189,12 +189,12 @@ func (v *routeVotes) add(now tick, project uuid.UUID, c counts) {
 	}
 }
 
-// evaluate returns the customer poll's result. It falls back to the anonymous poll if no customer votes, or if failures
+// evaluate returns the customer tally's result. It falls back to the anonymous tally if no customer votes, or if failures
 // are keeping customers from being identified.
 func (v *routeVotes) evaluate(now tick) voteResult {
 	customerResult := v.customers.evaluate(now, v.customers.count(now))
 
-	// Reset the anonymous poll once customers are being served. That poll counts failed CORS preflights but not
+	// Reset the anonymous tally once customers are being served. That tally includes failed CORS preflights but not
 	// successful ones, so it can't tell on its own that preflights work again.
 	if areServed := customerResult.last == now && !customerResult.mostAffected; areServed {
 		v.anonymous = voteTally{}
