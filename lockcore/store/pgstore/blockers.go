@@ -19,7 +19,7 @@ type transactionID = uint32
 //   - A long-running session holds it, such as a transaction that someone left open. That may last for hours, so
 //     waiting would only delay other projects.
 //
-// Once a transaction has held a row for longestTurn, it's treated as a long-running session for every project it blocks.
+// Once a transaction has held a row for maxContendedWait, it's treated as a long-running session for every project it blocks.
 type blockers struct {
 	maxContendedWait time.Duration
 	firstSeen        lru.Cache[transactionID, time.Time] // when each transaction was first seen holding a row
@@ -31,8 +31,8 @@ type blocker struct {
 	isSession bool // a long-running session, as opposed to another gateway
 }
 
-func newBlockers(longestTurn time.Duration) *blockers {
-	b := &blockers{maxContendedWait: longestTurn}
+func newBlockers(maxContendedWait time.Duration) *blockers {
+	b := &blockers{maxContendedWait: maxContendedWait}
 	b.firstSeen = lru.New[transactionID, time.Time](maxBlocked)
 	b.projects = lru.New[uuid.UUID, blocker](maxBlocked)
 	return b

@@ -12,15 +12,15 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// maxContendedWait returns how long the turn lane waits for another transaction to release a row. It doesn't depend on this
+// maxContendedWait returns how long the contended lane waits for another transaction to release a row. It doesn't depend on this
 // gateway's latency, because the gateway that holds the row may be much farther from PostgreSQL. The value leaves a
 // request time for two waits: one behind other waiters for the row, and one for the row's holder.
 func (s *pgStore) maxContendedWait() time.Duration { return s.timeout * 3 / 8 }
 
-// decideBlocked makes one attempt to decide a request for a blocked project. It prefers the turn lane, but uses the
-// slow lane if a long-running session holds the row or the turn lane is occupied.
+// decideBlocked makes one attempt to decide a request for a blocked project. It prefers the contended lane, but uses the
+// slow lane if a long-running session holds the row or the contended lane is occupied.
 func (s *pgStore) decideBlocked(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
-	// The turn lane waits longer for a row, but it costs an extra connection. If PostgreSQL is distant, the slow lane
+	// The contended lane waits longer for a row, but it costs an extra connection. If PostgreSQL is distant, the slow lane
 	// already waits about as long, so use that instead.
 	waitsLongAnyway := usualWait(s.rowWait(), s.decisionPool.RoundTrip()) > s.maxContendedWait()/2
 	if waitsLongAnyway || s.blockers.of(charge.Project).isSession || !s.contendedGate.enter(charge.Project) {
@@ -30,13 +30,13 @@ func (s *pgStore) decideBlocked(ctx context.Context, charge ratelimit.Charge, co
 	return s.contended.Decide(ctx, charge, command)
 }
 
-// runContended processes a turn-lane batch. All of its calls belong to one project.
+// runContended processes a contended-lane batch. All of its calls belong to one project.
 func (s *pgStore) runContended(calls []*store.Call, grow store.Grow) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
 	defer cancel()
 
 	b := &batch{calls: calls}
-	tx := s.transaction(s.maintenancePool) // leave the decisions pool to the other two lanes
+	tx := s.transaction(s.maintenancePool) // leave decisionPool to the other two lanes
 	tx.projectWait = s.maxContendedWait()
 	tx.afterWait = func(r *records) scope { return b.addLateCalls(r, grow) }
 	if heldUp := s.attempt(ctx, tx, b); heldUp {
@@ -46,7 +46,7 @@ func (s *pgStore) runContended(calls []*store.Call, grow store.Grow) {
 	s.report(b.calls)
 }
 
-// gate admits one project at a time to the turn lane. Other projects are turned away rather than queued. The admitted
+// gate admits one project at a time to the contended lane. Other projects are turned away rather than queued. The admitted
 // project may be blocked by a long-running session, and a queue would make them all wait for it.
 type gate struct {
 	mu        sync.Mutex

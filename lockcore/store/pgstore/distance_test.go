@@ -39,7 +39,7 @@ func newCall(project uuid.UUID) *store.Call {
 const waitsLong = `SELECT FROM pg_stat_activity
 	WHERE datname = current_database() AND wait_event = 'transactionid' AND clock_timestamp() > xact_start + '500 ms'`
 
-func testNearGatewayAwaitsItsTurn(t *testing.T, db pgtest.Database) {
+func testNearGatewayWaitsForDistantOne(t *testing.T, db pgtest.Database) {
 	g, project := start(t, db.URL()), uuid.New()
 	g.fill(project, 1)
 	end := lockRow(t, db, project) // like a very distant gateway
@@ -60,14 +60,14 @@ func testNearGatewayAwaitsItsTurn(t *testing.T, db pgtest.Database) {
 	}
 }
 
-func testSessionGetsNoSecondTurn(t *testing.T, db pgtest.Database) {
+func testSessionIsWaitedForOnlyOnce(t *testing.T, db pgtest.Database) {
 	g := start(t, db.URL())
 	first, second := uuid.New(), uuid.New()
 	g.fill(first, 1)
 	g.fill(second, 1)
 	end := leaveOpen(t, db, "UPDATE projects SET leases = leases")
 
-	// The gateway meets the session in one project, and a whole turn passes.
+	// The session blocks one project for the whole of maxContendedWait.
 	ctx, cancel := context.WithTimeout(t.Context(), g.timeout) // every transaction needs a deadline
 	defer cancel()
 	g.decideUnblocked(ctx, []*store.Call{newCall(first)})
@@ -75,13 +75,13 @@ func testSessionGetsNoSecondTurn(t *testing.T, db pgtest.Database) {
 		g.blockers.firstSeen.Add(id, time.Now().Add(-g.maxContendedWait()))
 	}
 
-	// The session doesn't get the turn lane again, even in another project.
+	// The session doesn't get the contended lane again, even in another project.
 	granted := g.later(second, acquire("key", me))
 	testkit.Eventually(t, "the request tries again and again", func() bool { return g.slow.Stats().Batches > 1 })
 	end()
 	must(t, <-granted)
-	if turns := g.contended.Stats().Batches; turns > 0 {
-		t.Errorf("the turn lane has run %d batches, want none", turns)
+	if batches := g.contended.Stats().Batches; batches > 0 {
+		t.Errorf("the contended lane has run %d batches, want none", batches)
 	}
 
 	// In the slow lane, any other project comes first.
@@ -94,7 +94,7 @@ func testSessionGetsNoSecondTurn(t *testing.T, db pgtest.Database) {
 	}
 }
 
-func TestGate_AdmitsOneProjectForOneTurn(t *testing.T) {
+func TestGate_AdmitsOneProjectAtATime(t *testing.T) {
 	var g gate
 	first, second := uuid.New(), uuid.New()
 	want := func(project uuid.UUID, admitted bool, when string) {
@@ -108,13 +108,13 @@ func TestGate_AdmitsOneProjectForOneTurn(t *testing.T) {
 	want(first, true, "while its own project waits")
 	want(second, false, "while another project waits")
 	g.leave()
-	want(first, false, "after its project's turn")
+	want(first, false, "after its project's time is up")
 	g.leave()
 	want(second, true, "after all have left")
 }
 
 // A failure that isn't isolated would open the circuit breaker, and so fail the requests of all projects.
-func testTurnsAreNoOutage(t *testing.T, db pgtest.Database) {
+func testContentionIsNotAnOutage(t *testing.T, db pgtest.Database) {
 	proxy := redistest.StartProxy(t, db.Addr)
 	g := start(t, db.URLAt(proxy.Addr))
 	defer proxy.Stop()
@@ -132,7 +132,7 @@ func testTurnsAreNoOutage(t *testing.T, db pgtest.Database) {
 
 		blamesGateways := errors.Is(err, store.ErrIsolated) && strings.Contains(err.Error(), "docs/regions.md")
 		if blamesGateways != hasCommitted || (pingErr == nil) != hasCommitted {
-			t.Errorf("another transaction has had its turn meanwhile: %t; a request got %v, and a ping %v", hasCommitted, err, pingErr)
+			t.Errorf("another transaction committed in the meantime: %t; a request got %v, and a ping %v", hasCommitted, err, pingErr)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func (s *pgStore) Batches() (all store.BatchStats) {
 func (s *pgStore) Metrics() prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		decisions := s.decisionPool.Stat()
-		chores := s.maintenancePool.Stat()
+		maintenance := s.maintenancePool.Stat()
 
 		synchronous := 0
 		if s.isSynchronous() {
@@ -36,7 +36,7 @@ func (s *pgStore) Metrics() prometheus.Collector {
 			"Number of times a request was deferred because another session held a lock on its project's row.", s.deferrals.Load())
 		to <- metric.Counter("gateway_postgres_timeline_setbacks_total",
 			"Number of times a former primary became active again on an older timeline. Leases are lost when this happens.", s.timelineRegressions.Load())
-		to <- metric.Gauge("gateway_postgres_connections", "Open connections.", int(decisions.TotalConns()+chores.TotalConns()))
-		to <- metric.Counter("gateway_postgres_connects_total", "Connection attempts.", decisions.NewConnsCount()+chores.NewConnsCount())
+		to <- metric.Gauge("gateway_postgres_connections", "Open connections.", int(decisions.TotalConns()+maintenance.TotalConns()))
+		to <- metric.Counter("gateway_postgres_connects_total", "Connection attempts.", decisions.NewConnsCount()+maintenance.NewConnsCount())
 	})
 }
