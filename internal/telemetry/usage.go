@@ -44,24 +44,24 @@ func (u usageMetrics) Collect(to chan<- prometheus.Metric) {
 	sent := map[series]bool{}
 	owners := map[string]uuid.UUID{}
 
-	for _, s := range u.meter.NearLimits() {
+	for _, use := range u.meter.NearLimits() {
 		period := usage.Month
-		if s.Limit == usage.PerDay || s.Limit == usage.CreditsPerDay {
+		if use.Limit == usage.PerDay || use.Limit == usage.CreditsPerDay {
 			period = usage.Day
 		}
 
 		// A project can have both a request quota and a credit quota for a period, but they share one series. Keep the
 		// first, which has the higher ratio.
-		if sent[series{s.Project, period}] || len(sent) == maxUsageShares {
+		if sent[series{use.Project, period}] || len(sent) == maxUsageShares {
 			continue
 		}
-		sent[series{s.Project, period}] = true
+		sent[series{use.Project, period}] = true
 
-		label := projectLabel(s.Project, u.projectName(s.Project), func(label string) bool {
+		label := projectLabel(use.Project, u.projectName(use.Project), func(label string) bool {
 			owner, taken := owners[label]
-			return taken && owner != s.Project
+			return taken && owner != use.Project
 		})
-		owners[label] = s.Project
-		to <- prometheus.MustNewConstMetric(u.ratio, prometheus.GaugeValue, s.Ratio(), label, string(period))
+		owners[label] = use.Project
+		to <- prometheus.MustNewConstMetric(u.ratio, prometheus.GaugeValue, use.Ratio(), label, string(period))
 	}
 }

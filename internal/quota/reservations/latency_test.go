@@ -130,7 +130,7 @@ func TestSuspension_DoublesWhileTheSlownessReturns(t *testing.T) {
 		for _, pause := range []time.Duration{0, 0, time.Minute, 0, 0, 0, historyWindow + time.Second} {
 			time.Sleep(pause)
 			if isWarned := f.tracker.TotalsRecentlySuspended(); pause > 0 && isWarned != (pause < historyWindow) {
-				f.Errorf("%v after a suspension, HasSuspended returns %t", pause, isWarned)
+				f.Errorf("%v after a suspension, TotalsRecentlySuspended returns %t", pause, isWarned)
 			}
 
 			f.call(fast, slow, slow)
