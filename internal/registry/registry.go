@@ -33,7 +33,7 @@ type Registry struct {
 	loaded    bool  // true once a read has succeeded
 	failure   error // error from the last read
 	findings  findings
-	forbidden map[uuid.UUID]bool // see Reserve
+	forbidden map[uuid.UUID]bool // see ForbidProjects
 
 	readingSince time.Time // start of the in-flight read; zero between reads
 	lastWrite    lastWrite

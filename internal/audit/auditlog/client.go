@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/adminapi"
 )
 
-// clientPage is the maximum number of events that a Question fetches per request.
+// clientPage is the maximum number of events that a RemoteSearch fetches per request.
 const clientPage = 5000
 
 // RemoteSearch is a search request for a gateway's /audit endpoint.
@@ -28,7 +28,7 @@ type RemoteSearch struct {
 	Limit   int        // maximum number of events
 }
 
-// SearchSummary summarizes the result of a Question, including which events may be missing.
+// SearchSummary summarizes the result of a RemoteSearch, including which events may be missing.
 type SearchSummary struct {
 	Events     int       // number of events found
 	More       bool      // older events exist, or the search stopped early
@@ -57,7 +57,7 @@ func (search RemoteSearch) Query() (audit.Query, error) {
 	return query, err
 }
 
-// Run runs the search, calling found with each page of events and the answer so far. Pages arrive newest first, but the
+// Run performs the search, calling found with each page of events and the summary so far. Pages arrive newest first, but the
 // events within a page are oldest first.
 func (search RemoteSearch) Run(ctx context.Context, found func([]*audit.Entry, SearchSummary) error) (s SearchSummary, err error) {
 	query, err := search.Query()

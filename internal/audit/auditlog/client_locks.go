@@ -16,7 +16,7 @@ type LockEvents struct {
 	Admin *url.URL // URL of the admin listener; it may contain a password
 }
 
-// Find is an ownership.Source. Unlike a Question, it reads only one page.
+// Find is an ownership.Source. Unlike a RemoteSearch, it reads only one page.
 func (l LockEvents) Find(ctx context.Context, q audit.Query) (page audit.Page, isComplete bool, err error) {
 	parameters := lockParameters(q)
 	target := l.Admin.JoinPath("audit")

@@ -26,7 +26,7 @@ func CandidateHashes(credential []byte) iter.Seq[Hash] {
 }
 
 // innerKeys returns the keys wrapped inside credential. It strips each of the three kinds of wrapper at most once, so
-// Readings computes at most four hashes per credential.
+// CandidateHashes computes at most four hashes per credential.
 func innerKeys(credential []byte) (keys [][]byte) {
 	if FormOf(credential) != Adoptable {
 		return nil

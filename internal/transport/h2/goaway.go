@@ -11,7 +11,7 @@ const advisoryGoAwayFrame = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x7f\xff\x
 // x/net's own GOAWAY is unsuitable while the gateway is still listening. After sending it, x/net drops requests that
 // were already in transit. A load balancer can't retry such a request if it has a body.
 //
-// The notice is held back until a response ends, because some clients abandon their in-flight requests on any GOAWAY.
+// The frame is held back until a response ends, because some clients abandon their in-flight requests on any GOAWAY.
 type advisoryGoAway struct {
 	isRetired func() bool
 

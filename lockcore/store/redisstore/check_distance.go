@@ -72,7 +72,7 @@ func adviseOnDistance(c Config, roundTrip, timeout time.Duration) string {
 	}
 
 	advice := need.Advice(timeout)
-	if pause := need.Timeout() + time.Second; c.Recovery > 0 && c.Recovery < pause { // the pause must outlast the timeout; see setup.describe
+	if pause := need.Timeout() + time.Second; c.Recovery > 0 && c.Recovery < pause { // the pause must outlast the timeout; see durabilityConfig.describe
 		advice += fmt.Sprintf(", and GATEWAY_REDIS_RECOVERY to at least %v", pause)
 	}
 	return advice

@@ -1,5 +1,5 @@
 // Package redisrecords stores the audit history, usage and lists in Redis. It doesn't handle locks but may share a
-// server with them, so it splits its work into small pieces (portions.go) and evicts its own data when memory runs low
+// server with them, so it splits its work into small pieces (paging.go) and evicts its own data when memory runs low
 // (space.go).
 //
 // All keys start with {audit}, which puts them on the same cluster node. They are described in history.lua,
