@@ -54,12 +54,12 @@ func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
 		begun   = &Record{Status: 200, Caller: streamingCustomer, firstLine: firstLine{audit: &Audit{}}}
 		refused = &Record{Status: 404, Caller: streamingCustomer}
 
-		byAPI    = streamend.End{By: "api", Total: time.Second, IsComplete: true}
-		byClient = streamend.End{By: "client", Total: time.Millisecond}
-		byPolicy = streamend.End{By: "policy", Total: time.Second, Reason: "key revoked"}
-		stopped  = streamend.End{By: "shutdown", Total: time.Second}
-		brokeOff = streamend.End{By: "api", Total: time.Second, Interrupted: true}
-		cutOff   = streamend.End{By: "shutdown", Total: time.Second, Interrupted: true}
+		byAPI       = streamend.End{By: "api", Total: time.Second, IsComplete: true}
+		byClient    = streamend.End{By: "client", Total: time.Millisecond}
+		byPolicy    = streamend.End{By: "policy", Total: time.Second, Reason: "key revoked"}
+		stopped     = streamend.End{By: "shutdown", Total: time.Second}
+		interrupted = streamend.End{By: "api", Total: time.Second, Interrupted: true}
+		cutOff      = streamend.End{By: "shutdown", Total: time.Second, Interrupted: true}
 	)
 	for name, c := range map[string]struct {
 		setting        string
@@ -72,8 +72,8 @@ func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
 		"all, cut off at once":               {configs.AuditAll, success, byClient, 0, sent, sent},
 		"all, by the policy":                 {configs.AuditAll, success, byPolicy, 0, sent, sent},
 		"all, without a credential":          {configs.AuditAll, &Record{Status: 200}, byAPI, 0, sent, strangerLines},
-		"all, broken off":                    {configs.AuditAll, success, brokeOff, 0, some, some},
-		"all, broken off with a cost":        {configs.AuditAll, success, brokeOff, 5, sent, sent},
+		"all, broken off":                    {configs.AuditAll, success, interrupted, 0, some, some},
+		"all, broken off with a cost":        {configs.AuditAll, success, interrupted, 5, sent, sent},
 		"all, cut off by a shutdown":         {configs.AuditAll, success, cutOff, 0, sent, sent},
 		"errors":                             {configs.AuditErrors, success, byClient, 5, 0, 0},
 		"errors, fenced":                     {configs.AuditErrors, fenced, byPolicy, 0, sent, sent},
@@ -82,7 +82,7 @@ func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
 		"errors, by a shutdown":              {configs.AuditErrors, success, stopped, 0, some, some},
 		"strict":                             {configs.AuditErrors, begun, byAPI, 0, sent, 0},
 		"strict, by the policy":              {configs.AuditErrors, begun, byPolicy, 0, sent, some},
-		"strict, broken off with a cost":     {configs.AuditErrors, begun, brokeOff, 5, sent, some},
+		"strict, broken off with a cost":     {configs.AuditErrors, begun, interrupted, 5, sent, some},
 		"the default setting, by a shutdown": {"", success, stopped, 0, some, some},
 		"off":                                {configs.AuditOff, success, byPolicy, 0, 0, 0},
 	} {

@@ -44,7 +44,7 @@ func newWatched(t *testing.T, policyText string) *watched {
 	w := &watched{t: t, lists: lists.InMemory()}
 	w.setPolicy(policyText)
 	w.restart(secret)
-	t.Cleanup(func() { w.watch().Close(t.Context()) })
+	t.Cleanup(func() { w.monitor().Close(t.Context()) })
 	return w
 }
 
@@ -60,7 +60,7 @@ func (w *watched) setPolicy(text string) {
 // restart replaces everything that a gateway has in its memory.
 func (w *watched) restart(secret []byte) {
 	if w.observer.Load() != nil {
-		w.watch().Close(w.t.Context())
+		w.monitor().Close(w.t.Context())
 	}
 
 	verifier, err := auth.NewVerifier(auth.Config{Secrets: [][]byte{secret}, Now: time.Now})
@@ -78,7 +78,7 @@ func (w *watched) restart(secret []byte) {
 	w.observer.Store(&Observer{Logger: log, Admission: &Admission{Credentials: credentials, Policy: w.policy.Load, Traffic: monitor}})
 }
 
-func (w *watched) watch() *traffic.Monitor { return w.observer.Load().Admission.trafficMonitor() }
+func (w *watched) monitor() *traffic.Monitor { return w.observer.Load().Admission.trafficMonitor() }
 
 // send returns the status of a request. headers has names and values in turn.
 func (w *watched) send(respond api, method, path string, headers ...string) int {

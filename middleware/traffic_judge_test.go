@@ -132,7 +132,7 @@ func (s *scene) play(hasStrangers bool) map[verdict]bool {
 			time.Sleep(min(time.Second, time.Until(end)))
 			synctest.Wait()
 
-			problems := s.watch().Problems()
+			problems := s.monitor().Problems()
 			demand, why := s.tally.judge(time.Now(), len(problems) > 0)
 			demands[demand] = true
 			if (demand == mustAlarm && len(problems) == 0) || (demand == mustBeCalm && len(problems) > 0) {
@@ -232,7 +232,7 @@ func (s *scene) request(from sender, luck float64) bool {
 	}
 
 	// The operator has said that whatever the API does on this route is normal.
-	if reachedAPI && s.isExempt && from.route == "/orders" {
+	if reachedAPI && s.isAlarmOff && from.route == "/orders" {
 		status = http.StatusOK
 	}
 	s.tally.add(from.customer, path, status, time.Since(sent), reachedAPI)

@@ -42,8 +42,8 @@ type script struct {
 	firstBurst    int           // number of requests that each victim sends when the fault begins
 	endsInSilence bool          // true if the customers send nothing after the fault
 
-	usual    api  // what nine of ten requests to /orders get without a fault; nil for 200
-	isExempt bool // true if /orders has alarm: false
+	usual      api  // what nine of ten requests to /orders get without a fault; nil for 200
+	isAlarmOff bool // true if /orders has alarm: false
 }
 
 // sceneFault says what is different while the fault lasts.
@@ -173,7 +173,7 @@ var sceneKinds = append(steadyKinds(),
 	sceneKind{"looks bad", lookBad},
 	sceneKind{"looks bad, but is exempt", func(s *script, d dice) {
 		lookBad(s, d)
-		s.isExempt = true
+		s.isAlarmOff = true
 	}},
 	sceneKind{"many routes", func(s *script, d dice) {
 		s.endpoints = int(d.between(2, 100))
@@ -292,7 +292,7 @@ func (s *scene) listing(withVictims bool) string {
 }
 
 func (s *scene) routeSection() string {
-	text := fmt.Sprintf(sceneRoutes, !s.isExempt)
+	text := fmt.Sprintf(sceneRoutes, !s.isAlarmOff)
 	if s.endpoints > 0 { // strangers would decide on an open route that no customer uses
 		text = strings.Replace(text, "optional", "required", 1)
 	}

@@ -157,9 +157,9 @@ func TestRule_ProblemEndsWithItsRoute(t *testing.T) {
 // Each column is one check. In want, A is the problem of all routes, r that of a single route, and B both.
 func TestRule_TakesAllRoutesAsOne(t *testing.T) {
 	for name, c := range map[string]struct {
-		routes   []string // what the customer gets on each route, in letters
-		exemptAt int      // the check before which the first route gets alarm: false; 0 for never, -1 for always
-		want     string
+		routes     []string // what the customer gets on each route, in letters
+		alarmOffAt int      // the check before which the first route gets alarm: false; 0 for never, -1 for always
+		want       string
 	}{
 		"too few failures on each route":  {routes: []string{"fffffgg", "fffff..", "fffff.."}, want: "...AAA."},
 		"clients leave on every route":    {routes: []string{"eeeee", "eeeee", "eeeee"}, want: "...AA"},
@@ -167,20 +167,20 @@ func TestRule_TakesAllRoutesAsOne(t *testing.T) {
 		"most requests succeed":           {routes: []string{"fffff", "fffff", "fffff", "ggggg"}, want: "....."},
 		"a single route says more":        {routes: []string{"FFFFF", "fffff"}, want: "...rr"},
 		"it stays beside a single route":  {routes: []string{"ffffFFggg", "fffff....", "fffff...."}, want: "...ABBB.."},
-		"a route loses its alarm":         {routes: []string{"ffffff", "ffff..", "ffff.."}, exemptAt: 4, want: "...A.."},
-		"the other routes go on failing":  {routes: []string{"fffffffff", "fffffffff", "fffffffff", "fffffffff"}, exemptAt: 4, want: "...A...AA"},
-		"a route that was never watched":  {routes: []string{"FFFFF", "fffff", "fffff", "fffff"}, exemptAt: -1, want: "...AA"},
-		"an unused route loses its alarm": {routes: []string{".....", "fffff", "fffff", "fffff"}, exemptAt: 4, want: "...AA"},
+		"a route loses its alarm":         {routes: []string{"ffffff", "ffff..", "ffff.."}, alarmOffAt: 4, want: "...A.."},
+		"the other routes go on failing":  {routes: []string{"fffffffff", "fffffffff", "fffffffff", "fffffffff"}, alarmOffAt: 4, want: "...A...AA"},
+		"a route that was never watched":  {routes: []string{"FFFFF", "fffff", "fffff", "fffff"}, alarmOffAt: -1, want: "...AA"},
+		"an unused route loses its alarm": {routes: []string{".....", "fffff", "fffff", "fffff"}, alarmOffAt: 4, want: "...AA"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			var isExempt atomic.Bool
+			var isAlarmOff atomic.Bool
 			m := startWithRoutes(t, lists.InMemory(), func() []policy.Route {
-				return []policy.Route{{Prefix: "/0", NoAlarm: isExempt.Load()}, {Prefix: "/1"}, {Prefix: "/2"}, {Prefix: "/3"}}
+				return []policy.Route{{Prefix: "/0", NoAlarm: isAlarmOff.Load()}, {Prefix: "/1"}, {Prefix: "/2"}, {Prefix: "/3"}}
 			})
 
 			var got strings.Builder
 			for check := range len(c.want) {
-				isExempt.Store(c.exemptAt != 0 && check >= c.exemptAt)
+				isAlarmOff.Store(c.alarmOffAt != 0 && check >= c.alarmOffAt)
 				for i, sent := range c.routes {
 					sendTo(m, fmt.Sprint("/", i), uuid.UUID{1}, sent[check])
 				}

@@ -36,15 +36,15 @@ func TestDistance_AdviceNamesTheSettingsThatAreTooLow(t *testing.T) {
 
 func TestDistance_ClusterGetsTimeToNameItsPrimaries(t *testing.T) {
 	r := &recovery{store: &Store{timeout: 6 * time.Second}}
-	for _, c := range []struct{ lastCheck, want time.Duration }{
+	for _, c := range []struct{ lastCheckDuration, want time.Duration }{
 		{0, 6 * time.Second},
 		{time.Millisecond, 505 * time.Millisecond},
 		{300 * time.Millisecond, 2 * time.Second},
 		{5 * time.Second, 6 * time.Second},
 	} {
-		r.lastCheckDuration.Store(int64(c.lastCheck))
+		r.lastCheckDuration.Store(int64(c.lastCheckDuration))
 		if got := r.topologyTimeout(); got != c.want {
-			t.Errorf("after a check of %v, the timeout is %v, want %v", c.lastCheck, got, c.want)
+			t.Errorf("after a check of %v, the timeout is %v, want %v", c.lastCheckDuration, got, c.want)
 		}
 	}
 }
