@@ -31,7 +31,7 @@ func TestRead_Errors(t *testing.T) {
 	}
 }
 
-func TestNameUser_AddsTheUserOnlyToADeniedPermission(t *testing.T) {
+func TestWithUserID_AddsTheUserOnlyToADeniedPermission(t *testing.T) {
 	denied := WithUserID(&fs.PathError{Op: "open", Path: "secret", Err: syscall.EACCES})
 	want := fmt.Sprintf("open secret: permission denied (this process runs as user %d)", os.Geteuid())
 	if denied.Error() != want || !errors.Is(denied, fs.ErrPermission) {

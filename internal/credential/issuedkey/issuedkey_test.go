@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestNew_IsWholeUntilAnyCharacterChanges(t *testing.T) {
+func TestNew_IsWellFormedUntilAnyCharacterChanges(t *testing.T) {
 	key := New(ServicePrefix)
 	if !regexp.MustCompile(`^sk-lockgw_[0-9A-Za-z]{38}$`).MatchString(key) || !IsWellFormed([]byte(key)) || key == New(ServicePrefix) {
 		t.Fatalf("the new key %s isn't a whole, random key of the documented shape", key)
@@ -27,6 +27,6 @@ func TestNew_IsWholeUntilAnyCharacterChanges(t *testing.T) {
 func TestFormat_IsFixed(t *testing.T) {
 	key := []byte("sk-lockgw_Example0Example0Example0Example01BkCAN")
 	if id := HashOf(key).ID(); !IsWellFormed(key) || id != "key_783fe0f3938a0a6c" {
-		t.Errorf("a key of the released format is whole: %v, and has the id %s", IsWellFormed(key), id)
+		t.Errorf("a key of the released format is well formed: %v, and has the id %s", IsWellFormed(key), id)
 	}
 }

@@ -21,7 +21,7 @@ func goAways(c *h2test.Client) (ids []uint32) {
 	return ids
 }
 
-func TestNotice_FollowsAResponseAndRefusesNoRequest(t *testing.T) {
+func TestAdvisoryGoAway_FollowsAResponseAndRefusesNoRequest(t *testing.T) {
 	for name, response := range map[string]string{
 		"a body":                    smallResponse,
 		"several frames of headers": "HTTP/1.1 204 \r\nX-A: " + strings.Repeat("~", 3*maxFrame) + "\r\n\r\n",
@@ -55,7 +55,7 @@ func TestNotice_FollowsAResponseAndRefusesNoRequest(t *testing.T) {
 	}
 }
 
-func TestNotice_NeverFollowsTheFinalGoAway(t *testing.T) {
+func TestAdvisoryGoAway_NeverFollowsTheFinalGoAway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, c := connect(t)
 		id := c.Get("/")

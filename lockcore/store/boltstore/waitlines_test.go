@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestLines_SurviveARestartUntilTheyAreOld(t *testing.T) {
+func TestWaitLines_SurviveARestartUntilTheyAreOld(t *testing.T) {
 	path, charge := filepath.Join(t.TempDir(), "locks.db"), ratelimit.Peek(uuid.New(), ratelimit.Locks)
 	s, _ := openWithClock(t, path)
 	poll := func(owner uuid.UUID) int64 {

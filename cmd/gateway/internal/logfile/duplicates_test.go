@@ -11,7 +11,7 @@ import (
 
 var start = time.Date(2026, 12, 17, 2, 0, 0, 0, time.UTC)
 
-func TestCopies_RetriesAndSecondLinesAreNone(t *testing.T) {
+func TestDuplicateCounter_IgnoresRetriesAndSecondLines(t *testing.T) {
 	events := []audit.Event{
 		{RequestID: "a", Time: start, Status: 200, DurationMS: 5},
 		{RequestID: "a", Time: start.Add(1), Status: 200, DurationMS: 5},
@@ -32,7 +32,7 @@ func TestCopies_RetriesAndSecondLinesAreNone(t *testing.T) {
 	}
 }
 
-func TestCopies_FindsADistantOverlapInABoundedSample(t *testing.T) {
+func TestDuplicateCounter_FindsADistantOverlapInABoundedSample(t *testing.T) {
 	var d DuplicateCounter
 	add := func(events int) {
 		for i := range events {
