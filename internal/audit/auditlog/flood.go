@@ -66,9 +66,9 @@ type floodCount struct {
 	callers  map[Caller]int // event count per caller
 }
 
-// ChooseDestination counts a request and returns the destinations that should record it individually. The other destinations only
-// count it in a summary. The least parameter is the narrowest acceptable result: LogOnly if the audit log must have the
-// request even during a flood, and Nowhere otherwise.
+// ChooseDestination counts a request and returns the destinations that should record it individually. The other
+// destinations only count it in a summary. The least parameter is the narrowest acceptable result: LogOnly if the audit
+// log must have the request even during a flood, and Nowhere otherwise.
 func (l *Log) ChooseDestination(flood Flood, caller Caller, least Destination) Destination {
 	f := &l.floods
 	f.mu.Lock()

@@ -17,7 +17,8 @@ type permanentError struct{ error }
 
 func (e permanentError) Unwrap() error { return e.error }
 
-// Permanent marks err as one that will persist until an operator changes a setting. This tells callers not to retry right away.
+// Permanent marks err as one that will persist until an operator changes a setting. This tells callers not to retry
+// right away.
 func Permanent(err error) error { return permanentError{err} }
 
 // IsPermanent reports whether an error was marked by Permanent.

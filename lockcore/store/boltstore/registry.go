@@ -136,7 +136,8 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 	return selected, nil
 }
 
-// requireChange returns changes.ErrMissingChange unless the bucket contains the given change. It returns nil for the zero Position.
+// requireChange returns changes.ErrMissingChange unless the bucket contains the given change. It returns nil for the
+// zero Position.
 func requireChange(bucket *bbolt.Bucket, needed changes.Position) error {
 	if needed.Number == 0 {
 		return nil

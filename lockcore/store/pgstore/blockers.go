@@ -19,7 +19,8 @@ type transactionID = uint32
 //   - A long-running session holds it, such as a transaction that someone left open. That may last for hours, so
 //     waiting would only delay other projects.
 //
-// Once a transaction has held a row for maxContendedWait, it's treated as a long-running session for every project it blocks.
+// Once a transaction has held a row for maxContendedWait, it's treated as a long-running session for every project it
+// blocks.
 type blockers struct {
 	maxContendedWait time.Duration
 	firstSeen        lru.Cache[transactionID, time.Time] // when each transaction was first seen holding a row

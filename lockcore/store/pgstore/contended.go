@@ -12,9 +12,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// maxContendedWait returns how long the contended lane waits for another transaction to release a row. It doesn't depend on this
-// gateway's latency, because the gateway that holds the row may be much farther from PostgreSQL. The value leaves a
-// request time for two waits: one behind other waiters for the row, and one for the row's holder.
+// maxContendedWait returns how long the contended lane waits for another transaction to release a row. It doesn't
+// depend on this gateway's latency, because the gateway that holds the row may be much farther from PostgreSQL. The
+// value leaves a request time for two waits: one behind other waiters for the row, and one for the row's holder.
 func (s *pgStore) maxContendedWait() time.Duration { return s.timeout * 3 / 8 }
 
 // decideBlocked makes one attempt to decide a request for a blocked project. It prefers the contended lane, but uses the

@@ -32,8 +32,8 @@ func (p *Plan) Summary() string {
 		len(p.projects), len(p.adoptions), len(p.changes), len(p.ends), p.unchanged)
 }
 
-// Notes describes what the plan skips or assumes. If [Plan.KeysNotInFile] returns any keys, the last note introduces them, so
-// print them right after the notes.
+// Notes describes what the plan skips or assumes. If [Plan.KeysNotInFile] returns any keys, the last note introduces
+// them, so print them right after the notes.
 func (p *Plan) Notes() (notes []string) {
 	for _, n := range slices.Sorted(maps.Keys(p.notes)) {
 		notes = append(notes, fmt.Sprintf("%s (%s)", n, describeLines(p.notes[n])))

@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// maxSample is the number of distinct events that a DuplicateCounter remembers. A larger sample wouldn't fit in the CPU cache.
+// maxSample is the number of distinct events that a DuplicateCounter remembers. A larger sample wouldn't fit in the CPU
+// cache.
 const maxSample = 1 << 14
 
 // DuplicateCounter detects duplicate events, such as those from overlapping files. The zero value is ready to use.

@@ -35,8 +35,8 @@ func isFree(l lockcore.Lease, now time.Time) bool { return !store.Observe(l, now
 // hidesExpiry reports whether a reservation overwrote an expired lease.
 func hidesExpiry(reservation lockcore.Lease) bool { return reservation.Owner[15] == 1 }
 
-// correctTakeover changes a TakenOver verdict to Granted if only a reservation expired, not a real lease. The second argument
-// is the lock's record as it was before the command.
+// correctTakeover changes a TakenOver verdict to Granted if only a reservation expired, not a real lease. The second
+// argument is the lock's record as it was before the command.
 func correctTakeover(v lockcore.Verdict, before lockcore.Lease) lockcore.Verdict {
 	if v == lockcore.TakenOver && isReservation(before) && !hidesExpiry(before) {
 		return lockcore.Granted

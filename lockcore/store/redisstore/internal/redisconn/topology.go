@@ -9,7 +9,8 @@ import (
 
 var errShardsUnused = errors.New("the gateway reads a cluster's topology with CLUSTER SLOTS")
 
-// clusterSlotsHook is a hook that fails CLUSTER SHARDS so that go-redis falls back to CLUSTER SLOTS for the cluster topology.
+// clusterSlotsHook is a hook that fails CLUSTER SHARDS so that go-redis falls back to CLUSTER SLOTS for the cluster
+// topology.
 //
 // The store isolates shards by looking up which primary owns a slot, and the lookup must work even if that primary is
 // down. With CLUSTER SHARDS, go-redis returns an error in that case, and it keeps listing a primary that a failover has
