@@ -90,8 +90,8 @@ func FetchTraffic(ctx context.Context, admin *url.URL, filters url.Values, found
 // 0.12.0 doesn't support "class", and 0.9.0 doesn't support "operation".
 var trafficSelectors = []url.Values{{"class": {string(audit.Forwarded)}}, {"operation": {audit.Forward}}, {}}
 
-// fetchForwardedSetting returns the gateway's note about which forwarded requests it doesn't record. It also adds to q
-// the first of trafficSelectors that the gateway supports.
+// fetchForwardedSetting returns the gateway's note about which forwarded requests it doesn't record. It also adds
+// the first of trafficSelectors that the gateway supports to search.
 func fetchForwardedSetting(ctx context.Context, search *RemoteSearch) (omits string, err error) {
 	ignore := func([]*audit.Entry, SearchSummary) error { return nil }
 

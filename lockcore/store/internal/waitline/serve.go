@@ -136,7 +136,7 @@ func (q *Queue) Serve(before Records, charge ratelimit.Charge, command lockcore.
 		return s.Outcome
 	}
 
-	// v.settle offers every free entry in v.Leases to the waiters, so append the job's mark only afterward.
+	// s.settle offers every free entry in s.Leases to the waiters, so append the job's mark only afterward.
 	jobMark := s.stepMark(before.Leases[1])
 	s.settle(chosen, q)
 	s.Leases = append(s.Leases, jobMark)
@@ -333,7 +333,7 @@ func (s *serveState) dropStale() {
 }
 
 // leave marks the caller's place as absent and expires its reservation. Leaving never ends a real lease, because
-// v.choose replaces the release command with a NoOp.
+// s.choose replaces the release command with a NoOp.
 func (s *serveState) leave() {
 	if i := s.line.find(s.command.Waiter); i >= 0 {
 		p := &s.line.places[i]
