@@ -10,7 +10,7 @@
 // connection mid-response, the stream is reset.
 //
 // The package avoids two things that the protocol allows but that make real clients lose requests: a reset after an
-// early response (upload.go), and a GOAWAY that refuses requests already in transit (notice.go).
+// early response (upload.go), and a GOAWAY that refuses requests already in transit (goaway.go).
 //
 // # Two goroutines per stream
 //
