@@ -36,8 +36,8 @@ type batchJob struct {
 }
 
 // judgeCrowds checks that a small, a medium and a large crowd each keep most of their permits in use, and never have more.
-func judgeCrowds(t *testing.T, s harness.Settings, gateways int, leastUse float64) {
-	random := rand.New(rand.NewPCG(*levelsSeed, uint64(len(t.Name()))))
+func judgeCrowds(t *testing.T, source rand.Source, s harness.Settings, gateways int, leastUse float64) {
+	random := rand.New(source)
 	jobs := map[string]*batchJob{}
 	policy := "routes: {/: {auth: required}}\nprojects:\n"
 	addJob := func(clients, permits int) *batchJob {

@@ -42,40 +42,40 @@ func TestLevels_AdmitTheirLimitAndNoMore(t *testing.T) {
 	defer scenes.Wait()
 
 	scenes.Run("a cluster", func(t *testing.T) {
-		m := openChatModel(t, harness.Settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"}, 2)
+		m := openChatModel(t, rand.NewPCG(*levelsSeed, 45), harness.Settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"}, 2)
 		m.play(func() {})
 	})
 	scenes.Run("the local store", func(t *testing.T) {
-		openChatModel(t, harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1).play(func() {})
+		openChatModel(t, rand.NewPCG(*levelsSeed, 51), harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1).play(func() {})
 	})
 	scenes.Run("a killed gateway", func(t *testing.T) {
-		m := openChatModel(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2)
+		m := openChatModel(t, rand.NewPCG(*levelsSeed, 52), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2)
 		m.play(m.killGateway)
 	})
 	scenes.Run("Redis restarts", func(t *testing.T) {
 		server := redistest.Start(t)
-		m := openChatModel(t, harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
+		m := openChatModel(t, rand.NewPCG(*levelsSeed, 50), harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
 		m.play(m.failingRedis(server.Kill, func() { server.Restart(t) }))
 	})
 	scenes.Run("Redis stalls", func(t *testing.T) {
 		server := harness.StartRedis(t)
-		m := openChatModel(t, harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
+		m := openChatModel(t, rand.NewPCG(*levelsSeed, 48), harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
 		m.play(m.failingRedis(func() { server.Signal(t, syscall.SIGSTOP) }, func() { server.Signal(t, syscall.SIGCONT) }))
 	})
 
 	// Crowds cost CPU time, so they come one after another.
 	scenes.Run("crowds", func(t *testing.T) {
 		t.Run("the local store", func(t *testing.T) {
-			judgeCrowds(t, harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1, leastPermitUse)
+			judgeCrowds(t, rand.NewPCG(*levelsSeed, 58), harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1, leastPermitUse)
 		})
 		t.Run("PostgreSQL", func(t *testing.T) {
-			judgeCrowds(t, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1, leastPermitUse)
+			judgeCrowds(t, rand.NewPCG(*levelsSeed, 53), harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1, leastPermitUse)
 		})
 		t.Run("Redis, one gateway", func(t *testing.T) {
-			judgeCrowds(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 1, leastPermitUseOnRedis)
+			judgeCrowds(t, rand.NewPCG(*levelsSeed, 61), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 1, leastPermitUseOnRedis)
 		})
 		t.Run("Redis, two gateways", func(t *testing.T) {
-			judgeCrowds(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2, leastPermitUse)
+			judgeCrowds(t, rand.NewPCG(*levelsSeed, 62), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2, leastPermitUse)
 		})
 	})
 }
@@ -113,8 +113,8 @@ type arrival struct {
 	tokens  int64
 }
 
-func openChatModel(t *testing.T, s harness.Settings, gateways int) *chatModel {
-	m := &chatModel{t: t, random: rand.New(rand.NewPCG(*levelsSeed, uint64(len(t.Name())))), closed: make(chan struct{})}
+func openChatModel(t *testing.T, source rand.Source, s harness.Settings, gateways int) *chatModel {
+	m := &chatModel{t: t, random: rand.New(source), closed: make(chan struct{})}
 	m.byPermits = &prompter{project: uuid.New(), permits: 3 + m.random.IntN(3)}
 	m.byBucket = &prompter{project: uuid.New(), permits: bucketPermits}
 	m.bucket = 1000 + m.random.Int64N(500)

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"strings"
 	"sync"
@@ -18,18 +19,18 @@ import (
 var quotaFields = []string{"requests_per_day", "requests_per_month", "credits_per_day", "credits_per_month"}
 
 func judgeQuotasInAFile(t *testing.T) {
-	openFreeTier(t, 1, harness.Settings{}).playUsualScenes()
+	openFreeTier(t, rand.NewPCG(*billsSeed, 55), 1, harness.Settings{}).playUsualScenes()
 }
 
 func judgeQuotasInRedis(t *testing.T) {
-	f := openFreeTier(t, 3, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
+	f := openFreeTier(t, rand.NewPCG(*billsSeed, 54), 3, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
 	f.addGuard()
 	f.playUsualScenes()
 }
 
 // judgeQuotasAfterAKill has gateways of its own, because it waits for the reservations to expire.
 func judgeQuotasAfterAKill(t *testing.T) {
-	f := openFreeTier(t, 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
+	f := openFreeTier(t, rand.NewPCG(*billsSeed, 58), 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
 	u := f.signUp("credits_per_month")[0]
 
 	fail := f.hold(u, 3)
@@ -43,7 +44,7 @@ func judgeQuotasInARateLimitStore(t *testing.T) {
 	primary := redistest.Start(t, "--appendonly", "no", "--repl-diskless-sync-delay", "0")
 	replica := redistest.Start(t, "--appendonly", "no", "--replicaof", strings.Replace(primary.Addr, ":", " ", 1)).Client(t)
 	endpoint := relay.NewName(t, primary.Addr)
-	f := openFreeTier(t, 2, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_RATE_LIMIT_STORE": "redis://" + endpoint.Addr})
+	f := openFreeTier(t, rand.NewPCG(*billsSeed, 67), 2, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_RATE_LIMIT_STORE": "redis://" + endpoint.Addr})
 	f.addGuard()
 
 	empty := func() {

@@ -91,9 +91,9 @@ type overspending struct {
 	billed  int64 // what was billed by then
 }
 
-func openWorkshop(t *testing.T, s harness.Settings) *workshop {
+func openWorkshop(t *testing.T, source rand.Source, s harness.Settings) *workshop {
 	w := &workshop{
-		t: t, random: rand.New(rand.NewPCG(*reservationsSeed, uint64(len(t.Name())))), settings: s, closed: make(chan struct{}),
+		t: t, random: rand.New(source), settings: s, closed: make(chan struct{}),
 		durations: []time.Duration{0, 2 * time.Second, 8 * time.Second, 20 * time.Second},
 	}
 	api := httptest.NewServer(w)
