@@ -30,26 +30,28 @@ func TestCache_IsBoundedInBytes(t *testing.T) {
 		principal                  Principal
 		added, times, fewest, most int
 	}{
-		"ordinary credentials":    {ordinary, 100_000, 1, 100_000, 100_000},
-		"large ones":              {large, 10_000, 1, 1000, cacheBytes / (12 << 10)},
-		"large ones, added again": {large, 1000, 10, 1000, 1000},
-		"expired ones":            {Principal{ExpiresAt: time.Unix(1, 0)}, 1000, 1, 0, 1},
+		"ordinary credentials":    {principal: ordinary, added: 100_000, times: 1, fewest: 100_000, most: 100_000},
+		"large ones":              {principal: large, added: 10_000, times: 1, fewest: 1000, most: cacheBytes / (12 << 10)},
+		"large ones, added again": {principal: large, added: 1000, times: 10, fewest: 1000, most: 1000},
+		"expired ones":            {principal: Principal{ExpiresAt: time.Unix(1, 0)}, added: 1000, times: 1, fewest: 0, most: 1},
 	} {
-		c := emptyCache(t)
-		result := &verifiedPrincipal{Principal: test.principal, sets: c.verifier.keySets()}
-		for i := range test.added * test.times {
-			c.entries.Add(keyOf(i%test.added), result)
-		}
-
-		kept := 0
-		for i := range test.added {
-			if _, ok := c.entries.Get(keyOf(i)); ok {
-				kept++
+		t.Run(name, func(t *testing.T) {
+			c := emptyCache(t)
+			result := &verifiedPrincipal{Principal: test.principal, sets: c.verifier.keySets()}
+			for i := range test.added * test.times {
+				c.entries.Add(keyOf(i%test.added), result)
 			}
-		}
-		if kept < test.fewest || kept > test.most {
-			t.Errorf("%s: the cache keeps %d of %d, want %d to %d", name, kept, test.added, test.fewest, test.most)
-		}
+
+			kept := 0
+			for i := range test.added {
+				if _, ok := c.entries.Get(keyOf(i)); ok {
+					kept++
+				}
+			}
+			if kept < test.fewest || kept > test.most {
+				t.Errorf("the cache keeps %d of %d, want %d to %d", kept, test.added, test.fewest, test.most)
+			}
+		})
 	}
 }
 
