@@ -12,51 +12,151 @@ import (
 const ourUnit = "ProtectSystem=strict\nProtectHome=yes\nPrivateTmp=yes\nStateDirectory=gateway\nLogsDirectory=gateway\nReadWritePaths=\n"
 
 func TestSandbox_NamesTheObstacleAndTheRemedy(t *testing.T) {
-	const reads, writes = false, true
 	for _, c := range []struct {
+		name             string
 		unit, path       string
 		writes           bool
 		obstacle, remedy string // empty if the service can use the path
 	}{
-		{"", "/home/ada/policy.yaml", writes, "", ""},
-		{ourUnit, "/srv/policy.yaml", reads, "", ""},
-		{ourUnit, "/homework/policy.yaml", reads, "", ""},
-		{ourUnit, "/var/lib/gateway/data/locks.db", writes, "", ""},
-		{ourUnit, "/var/log/gateway/audit.jsonl", writes, "", ""},
-		{ourUnit, "/dev/null", writes, "", ""},
-		{ourUnit, "locks.db", writes, "", ""},
-		{ourUnit, "/srv/audit.jsonl", writes, "read-only (ProtectSystem=strict)", "ReadWritePaths=/srv"},
-		{ourUnit, "/var/lib/gateway/../other/db", writes, "read-only", "ReadWritePaths=/var/lib/other"},
-		{ourUnit, "/srv/a b/log", writes, "read-only", `ReadWritePaths="/srv/a b"`},
-		{ourUnit, "/home/ada/policy.yaml", reads, "hides /home/ada/policy.yaml (ProtectHome=yes)", "ProtectHome=read-only"},
-		{ourUnit, "/home/ada/log", writes, "hides", "ProtectHome=read-only and ReadWritePaths=/home/ada"},
-		{ourUnit, "/tmp/policy.yaml", reads, "(PrivateTmp=yes)", "PrivateTmp=no"},
+		{
+			name: "no sandbox",
+			path: "/home/ada/policy.yaml", writes: true,
+		},
+		{
+			name: "reading a read-only path",
+			unit: ourUnit, path: "/srv/policy.yaml",
+		},
+		{
+			name: "path that only starts like home",
+			unit: ourUnit, path: "/homework/policy.yaml",
+		},
+		{
+			name: "state directory",
+			unit: ourUnit, path: "/var/lib/gateway/data/locks.db", writes: true,
+		},
+		{
+			name: "log directory",
+			unit: ourUnit, path: "/var/log/gateway/audit.jsonl", writes: true,
+		},
+		{
+			name: "device",
+			unit: ourUnit, path: "/dev/null", writes: true,
+		},
+		{
+			name: "relative path",
+			unit: ourUnit, path: "locks.db", writes: true,
+		},
+		{
+			name: "writing to a read-only path",
+			unit: ourUnit, path: "/srv/audit.jsonl", writes: true,
+			obstacle: "read-only (ProtectSystem=strict)", remedy: "ReadWritePaths=/srv",
+		},
+		{
+			name: "path that leaves the state directory",
+			unit: ourUnit, path: "/var/lib/gateway/../other/db", writes: true,
+			obstacle: "read-only", remedy: "ReadWritePaths=/var/lib/other",
+		},
+		{
+			name: "path with a space",
+			unit: ourUnit, path: "/srv/a b/log", writes: true,
+			obstacle: "read-only", remedy: `ReadWritePaths="/srv/a b"`,
+		},
+		{
+			name: "reading in a home directory",
+			unit: ourUnit, path: "/home/ada/policy.yaml",
+			obstacle: "hides /home/ada/policy.yaml (ProtectHome=yes)", remedy: "ProtectHome=read-only",
+		},
+		{
+			name: "writing in a home directory",
+			unit: ourUnit, path: "/home/ada/log", writes: true,
+			obstacle: "hides", remedy: "ProtectHome=read-only and ReadWritePaths=/home/ada",
+		},
+		{
+			name: "private tmp directory",
+			unit: ourUnit, path: "/tmp/policy.yaml",
+			obstacle: "(PrivateTmp=yes)", remedy: "PrivateTmp=no",
+		},
 
-		{ourUnit + `ReadWritePaths=/opt -/srv/logs/ "/srv/a b"`, "/srv/logs/audit.jsonl", writes, "", ""},
-		{ourUnit + `ReadWritePaths=/opt -/srv/logs/ "/srv/a b"`, "/srv/a b/log", writes, "", ""},
-		{ourUnit + "ReadWritePaths=/srv/log", "/srv/logs/audit.jsonl", writes, "read-only", "ReadWritePaths=/srv/logs"},
-		{ourUnit + "ReadWritePaths=/srv\nReadOnlyPaths=/srv/a", "/srv/a/log", writes, "(ReadOnlyPaths)", "ReadWritePaths=/srv/a"},
-		{ourUnit + "BindReadOnlyPaths=/home/ada:/home/ada:rbind", "/home/ada/policy.yaml", reads, "hides", "ProtectHome=read-only"},
-		{ourUnit + "BindPaths=/mnt/a:/tmp/a:rbind", "/tmp/a/log", writes, "", ""},
-		{ourUnit + "InaccessiblePaths=-/srv", "/srv/policy.yaml", reads, "(InaccessiblePaths)", "an empty InaccessiblePaths="},
-		{ourUnit + "RootDirectory=/jail", "/srv/audit.jsonl", writes, "", ""},
-		{"ProtectHome=read-only", "/home/ada/policy.yaml", reads, "", ""},
-		{"ProtectHome=read-only", "/home/ada/log", writes, "(ProtectHome=read-only)", "ReadWritePaths=/home/ada"},
-		{"ProtectHome=tmpfs", "/home/ada/policy.yaml", reads, "hides", "BindReadOnlyPaths=/home/ada"},
-		{"ProtectHome=tmpfs\nBindReadOnlyPaths=/home/ada:/home/ada:rbind", "/home/ada/policy.yaml", reads, "", ""},
-		{"TemporaryFileSystem=/srv:ro", "/srv/a/log", writes, "hides", "BindPaths=/srv/a"},
-		{"ProtectSystem=full", "/srv/audit.jsonl", writes, "", ""},
-		{"ProtectSystem=full", "/etc/audit.jsonl", writes, "(ProtectSystem=full)", "ReadWritePaths=/etc"},
+		{
+			name: "optional ReadWritePaths entry",
+			unit: ourUnit + `ReadWritePaths=/opt -/srv/logs/ "/srv/a b"`, path: "/srv/logs/audit.jsonl", writes: true,
+		},
+		{
+			name: "quoted ReadWritePaths entry",
+			unit: ourUnit + `ReadWritePaths=/opt -/srv/logs/ "/srv/a b"`, path: "/srv/a b/log", writes: true,
+		},
+		{
+			name: "ReadWritePaths entry that only starts like the path",
+			unit: ourUnit + "ReadWritePaths=/srv/log", path: "/srv/logs/audit.jsonl", writes: true,
+			obstacle: "read-only", remedy: "ReadWritePaths=/srv/logs",
+		},
+		{
+			name: "ReadOnlyPaths inside ReadWritePaths",
+			unit: ourUnit + "ReadWritePaths=/srv\nReadOnlyPaths=/srv/a", path: "/srv/a/log", writes: true,
+			obstacle: "(ReadOnlyPaths)", remedy: "ReadWritePaths=/srv/a",
+		},
+		{
+			name: "bind mount in a hidden home directory",
+			unit: ourUnit + "BindReadOnlyPaths=/home/ada:/home/ada:rbind", path: "/home/ada/policy.yaml",
+			obstacle: "hides", remedy: "ProtectHome=read-only",
+		},
+		{
+			name: "bind mount in the private tmp directory",
+			unit: ourUnit + "BindPaths=/mnt/a:/tmp/a:rbind", path: "/tmp/a/log", writes: true,
+		},
+		{
+			name: "InaccessiblePaths",
+			unit: ourUnit + "InaccessiblePaths=-/srv", path: "/srv/policy.yaml",
+			obstacle: "(InaccessiblePaths)", remedy: "an empty InaccessiblePaths=",
+		},
+		{
+			name: "RootDirectory",
+			unit: ourUnit + "RootDirectory=/jail", path: "/srv/audit.jsonl", writes: true,
+		},
+		{
+			name: "reading in a read-only home directory",
+			unit: "ProtectHome=read-only", path: "/home/ada/policy.yaml",
+		},
+		{
+			name: "writing in a read-only home directory",
+			unit: "ProtectHome=read-only", path: "/home/ada/log", writes: true,
+			obstacle: "(ProtectHome=read-only)", remedy: "ReadWritePaths=/home/ada",
+		},
+		{
+			name: "home directory on tmpfs",
+			unit: "ProtectHome=tmpfs", path: "/home/ada/policy.yaml",
+			obstacle: "hides", remedy: "BindReadOnlyPaths=/home/ada",
+		},
+		{
+			name: "bind mount in a home directory on tmpfs",
+			unit: "ProtectHome=tmpfs\nBindReadOnlyPaths=/home/ada:/home/ada:rbind", path: "/home/ada/policy.yaml",
+		},
+		{
+			name: "TemporaryFileSystem",
+			unit: "TemporaryFileSystem=/srv:ro", path: "/srv/a/log", writes: true,
+			obstacle: "hides", remedy: "BindPaths=/srv/a",
+		},
+		{
+			name: "ProtectSystem=full allows srv",
+			unit: "ProtectSystem=full", path: "/srv/audit.jsonl", writes: true,
+		},
+		{
+			name: "ProtectSystem=full protects etc",
+			unit: "ProtectSystem=full", path: "/etc/audit.jsonl", writes: true,
+			obstacle: "(ProtectSystem=full)", remedy: "ReadWritePaths=/etc",
+		},
 	} {
-		got := ParseSandbox(c.unit).Warning(Use{Setting: "SETTING", Path: c.path, Writes: c.writes})
+		t.Run(c.name, func(t *testing.T) {
+			got := ParseSandbox(c.unit).Warning(Use{Setting: "SETTING", Path: c.path, Writes: c.writes})
 
-		isRight := strings.Contains(got, c.obstacle) && strings.Contains(got, "add "+c.remedy+" under")
-		if c.obstacle == "" {
-			isRight = got == ""
-		}
-		if !isRight {
-			t.Errorf("%s (writes: %t) with %q: got %q, want %q and %q", c.path, c.writes, c.unit, got, c.obstacle, c.remedy)
-		}
+			isRight := strings.Contains(got, c.obstacle) && strings.Contains(got, "add "+c.remedy+" under")
+			if c.obstacle == "" {
+				isRight = got == ""
+			}
+			if !isRight {
+				t.Errorf("%s (writes: %t) with %q: got %q, want %q and %q", c.path, c.writes, c.unit, got, c.obstacle, c.remedy)
+			}
+		})
 	}
 }
 
