@@ -67,17 +67,20 @@ func TestLoad_Certificate(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]struct{ cert, key, variable, want string }{
-		"both":                     {cert, key, "", ""},
-		"neither":                  {"", "", "", ""},
-		"only certificate":         {cert, "", "GATEWAY_TLS_KEY", "set both"},
-		"only key":                 {"", key, "GATEWAY_TLS_CERT", "set both"},
-		"missing certificate file": {"missing.crt", key, "GATEWAY_TLS_CERT", "no such file"},
-		"missing key file":         {cert, "missing.key", "GATEWAY_TLS_KEY", "no such file"},
-		"pipe":                     {cert, pipe, "GATEWAY_TLS_KEY", "not a regular file"},
-		"key instead of path":      {cert, pair.Key, "GATEWAY_TLS_KEY", "use the path"},
-		"key of another pair":      {file(t, "other.crt", another.Cert), key, "GATEWAY_TLS_CERT", "does not match"},
-		"switched":                 {key, cert, "GATEWAY_TLS_CERT", "may have been switched"},
-		"not PEM":                  {cert, file(t, "empty.key", ""), "GATEWAY_TLS_CERT", "GATEWAY_TLS_KEY"},
+		"both":                     {cert: cert, key: key},
+		"neither":                  {},
+		"only certificate":         {cert: cert, variable: "GATEWAY_TLS_KEY", want: "set both"},
+		"only key":                 {key: key, variable: "GATEWAY_TLS_CERT", want: "set both"},
+		"missing certificate file": {cert: "missing.crt", key: key, variable: "GATEWAY_TLS_CERT", want: "no such file"},
+		"missing key file":         {cert: cert, key: "missing.key", variable: "GATEWAY_TLS_KEY", want: "no such file"},
+		"pipe":                     {cert: cert, key: pipe, variable: "GATEWAY_TLS_KEY", want: "not a regular file"},
+		"key instead of path":      {cert: cert, key: pair.Key, variable: "GATEWAY_TLS_KEY", want: "use the path"},
+		"key of another pair": {
+			cert: file(t, "other.crt", another.Cert), key: key,
+			variable: "GATEWAY_TLS_CERT", want: "does not match",
+		},
+		"switched": {cert: key, key: cert, variable: "GATEWAY_TLS_CERT", want: "may have been switched"},
+		"not PEM":  {cert: cert, key: file(t, "empty.key", ""), variable: "GATEWAY_TLS_CERT", want: "GATEWAY_TLS_KEY"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := Load(environ("GATEWAY_TLS_CERT", c.cert, "GATEWAY_TLS_KEY", c.key))
