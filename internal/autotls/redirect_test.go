@@ -20,34 +20,98 @@ func respond(t *testing.T, handler http.Handler, line, host string) *httptest.Re
 
 func TestRedirect_ChoosesTheHost(t *testing.T) {
 	withDomains := New(Config{Names: []string{"api.test", "www.test"}})
-	for _, c := range []struct{ line, host, withDomains, withFiles string }{ // an empty location stands for 400
-		{"GET /a%2Fb?c=d%20e", "www.test", "https://www.test/a%2Fb?c=d%20e", "https://www.test/a%2Fb?c=d%20e"},
-		{"POST /locks/key", "WWW.test.:8080", "https://www.test/locks/key", "https://www.test/locks/key"},
-		{"GET //other.test/", "api.test", "https://api.test//other.test/", "https://api.test//other.test/"},
-		{"GET /", "other.test", "https://api.test/", "https://other.test/"},
-		{"GET /", "192.0.2.1:80", "https://api.test/", "https://192.0.2.1/"},
-		{"GET /", "[2001:db8::1]", "https://api.test/", "https://[2001:db8::1]/"},
-		{"GET /", "[2001:db8::1]:80", "https://api.test/", "https://[2001:db8::1]/"},
-		{"GET http://www.test:80/a?b", "other.test", "https://www.test/a?b", "https://www.test/a?b"},
-		{"GET http://www.test", "www.test", "https://www.test/", "https://www.test/"},
-		{"GET /", "", "https://api.test/", ""},
-		{"GET /", "api.test@other.test", "https://api.test/", ""},
-		{"GET /", "a..test", "https://api.test/", ""},
-		{"OPTIONS *", "api.test", "", ""},
-		{"CONNECT other.test:443", "other.test:443", "", ""},
-		{"GET /.well-known/acme-challenge/<b>", "api.test", "https://api.test/.well-known/acme-challenge/<b>", "https://api.test/.well-known/acme-challenge/<b>"},
+	for _, c := range []struct {
+		name                   string
+		line, host             string
+		withDomains, withFiles string // the expected Location, or empty for a 400 response
+	}{
+		{
+			name: "escaped path and query",
+			line: "GET /a%2Fb?c=d%20e", host: "www.test",
+			withDomains: "https://www.test/a%2Fb?c=d%20e", withFiles: "https://www.test/a%2Fb?c=d%20e",
+		},
+		{
+			name: "host with capitals, a trailing dot and a port",
+			line: "POST /locks/key", host: "WWW.test.:8080",
+			withDomains: "https://www.test/locks/key", withFiles: "https://www.test/locks/key",
+		},
+		{
+			name: "path that looks like a host",
+			line: "GET //other.test/", host: "api.test",
+			withDomains: "https://api.test//other.test/", withFiles: "https://api.test//other.test/",
+		},
+		{
+			name: "unlisted host",
+			line: "GET /", host: "other.test",
+			withDomains: "https://api.test/", withFiles: "https://other.test/",
+		},
+		{
+			name: "IPv4 address",
+			line: "GET /", host: "192.0.2.1:80",
+			withDomains: "https://api.test/", withFiles: "https://192.0.2.1/",
+		},
+		{
+			name: "IPv6 address",
+			line: "GET /", host: "[2001:db8::1]",
+			withDomains: "https://api.test/", withFiles: "https://[2001:db8::1]/",
+		},
+		{
+			name: "IPv6 address with a port",
+			line: "GET /", host: "[2001:db8::1]:80",
+			withDomains: "https://api.test/", withFiles: "https://[2001:db8::1]/",
+		},
+		{
+			name: "absolute URL overrides the Host header",
+			line: "GET http://www.test:80/a?b", host: "other.test",
+			withDomains: "https://www.test/a?b", withFiles: "https://www.test/a?b",
+		},
+		{
+			name: "absolute URL without a path",
+			line: "GET http://www.test", host: "www.test",
+			withDomains: "https://www.test/", withFiles: "https://www.test/",
+		},
+		{
+			name:        "empty host",
+			line:        "GET /",
+			withDomains: "https://api.test/",
+		},
+		{
+			name: "host with user info",
+			line: "GET /", host: "api.test@other.test",
+			withDomains: "https://api.test/",
+		},
+		{
+			name: "host with an empty label",
+			line: "GET /", host: "a..test",
+			withDomains: "https://api.test/",
+		},
+		{
+			name: "asterisk target",
+			line: "OPTIONS *", host: "api.test",
+		},
+		{
+			name: "CONNECT",
+			line: "CONNECT other.test:443", host: "other.test:443",
+		},
+		{
+			name: "unknown ACME challenge",
+			line: "GET /.well-known/acme-challenge/<b>", host: "api.test",
+			withDomains: "https://api.test/.well-known/acme-challenge/<b>", withFiles: "https://api.test/.well-known/acme-challenge/<b>",
+		},
 	} {
-		for i, handler := range []http.Handler{withDomains, http.HandlerFunc(Redirect)} {
-			want := []string{c.withDomains, c.withFiles}[i]
-			wantStatus := http.StatusPermanentRedirect
-			if want == "" {
-				wantStatus = http.StatusBadRequest
-			}
+		t.Run(c.name, func(t *testing.T) {
+			for i, handler := range []http.Handler{withDomains, http.HandlerFunc(Redirect)} {
+				want := []string{c.withDomains, c.withFiles}[i]
+				wantStatus := http.StatusPermanentRedirect
+				if want == "" {
+					wantStatus = http.StatusBadRequest
+				}
 
-			if got := respond(t, handler, c.line, c.host); got.Code != wantStatus || got.Header().Get("Location") != want {
-				t.Errorf("%s at %q, with files: %v: got %d %q, want %d %q", c.line, c.host, i == 1, got.Code, got.Header().Get("Location"), wantStatus, want)
+				if got := respond(t, handler, c.line, c.host); got.Code != wantStatus || got.Header().Get("Location") != want {
+					t.Errorf("%s at %q, with files: %v: got %d %q, want %d %q", c.line, c.host, i == 1, got.Code, got.Header().Get("Location"), wantStatus, want)
+				}
 			}
-		}
+		})
 	}
 }
 
