@@ -131,12 +131,24 @@ func TestFilters_RefusalsAreAuditedAndFree(t *testing.T) {
 		status             int
 		code, body, reason string
 	}{
-		{"/pass-error", 403, "refused", `{"error":"Only from the office.","code":"refused","request_id":"ID"}`, "filter error: Only from the office."},
-		{"/pass-deaf-error", 403, "refused", `{"error":"Only from the office.","code":"refused","request_id":"ID"}`, "filter error: Only from the office."},
-		{"/pass-late", 409, "refused", `{"error":"Conflict","code":"refused","request_id":"ID"}`, "filter late: Conflict"},
-		{"/pass-login", 302, "", "", "filter login: responded with 302"},
-		{"/pass-early-error", 403, "", "", "filter early: responded with 403"},
-		{"/pass-page", 404, "", "<p>no", "filter page: responded with 404"},
+		{
+			path: "/pass-error", status: 403, code: "refused",
+			body:   `{"error":"Only from the office.","code":"refused","request_id":"ID"}`,
+			reason: "filter error: Only from the office.",
+		},
+		{
+			path: "/pass-deaf-error", status: 403, code: "refused",
+			body:   `{"error":"Only from the office.","code":"refused","request_id":"ID"}`,
+			reason: "filter error: Only from the office.",
+		},
+		{
+			path: "/pass-late", status: 409, code: "refused",
+			body:   `{"error":"Conflict","code":"refused","request_id":"ID"}`,
+			reason: "filter late: Conflict",
+		},
+		{path: "/pass-login", status: 302, reason: "filter login: responded with 302"},
+		{path: "/pass-early-error", status: 403, reason: "filter early: responded with 403"},
+		{path: "/pass-page", status: 404, body: "<p>no", reason: "filter page: responded with 404"},
 	} {
 		r := p.send("GET "+c.path, p.bearer, "Origin: https://other.example").want(c.status, c.code)
 		if strings.ReplaceAll(r.body, r.id(), "ID") != c.body {
