@@ -31,78 +31,289 @@ func TestTable_ClosesOrNamesEachWayAroundACheck(t *testing.T) {
 		admin = "{roles: [service_role], permissions: [admin]}"
 	)
 	for _, c := range []struct {
+		name              string
 		proxyAuth, routes string
-		closed, open      string // paths
-		warning           string // the route, and a part of the text
+		closed, open      string // space-separated paths that are refused, and that are routed
+		warning           string // "ROUTE: part of the text", or empty if there is no warning
 	}{
 		// Stripping.
-		{"required", "/hooks: {auth: off, strip_prefix: true}", "/hooks/orders /hooks", "/orders", "/hooks: all its requests get 400"},
-		{"optional", "/: {auth: deny}, /v1: {auth: required, strip_prefix: true}", "/v1/a", "", "/v1: all its requests get 400"},
-		{"optional", "/admin: {auth: required}, /x: {strip_prefix: true, upstream: API/admin}", "/x/a", "/admin/a", "/x: all its requests get 400"},
-		{"required", "/x: {auth: off, strip_prefix: true}", "/x/a", "", "/x: like http://HOST/x;"},
-		{"required", "/a: {strip_prefix: true, upstream: http://b/x}, /x: {auth: off, strip_prefix: true, upstream: http://b/x}", "/x/a", "/a", "/x: like http://HOST/x/PATH"},
-		{"required", "/v1: {strip_prefix: true}, /health: {auth: off}", "", "/v1/a /v1/health /health", ""},
-		{"required", "/files: {auth: off, strip_prefix: true, upstream: http://files}", "", "/files/a", ""},
-		{"optional", "/admin: {auth: required, strip_prefix: true}", "", "/admin/a /a", "/admin: can also be reached through the default route"},
-		{"optional", "/a: {auth: required}, /v1: {strip_prefix: true}", "/v1/a /v1/A/b /v1/%61", "/v1/b", ""},
+		{
+			name:      "open route strips into the protected default route",
+			proxyAuth: "required",
+			routes:    "/hooks: {auth: off, strip_prefix: true}",
+			closed:    "/hooks/orders /hooks", open: "/orders",
+			warning: "/hooks: all its requests get 400",
+		},
+		{
+			name:      "stripping into a denied root",
+			proxyAuth: "optional",
+			routes:    "/: {auth: deny}, /v1: {auth: required, strip_prefix: true}",
+			closed:    "/v1/a",
+			warning:   "/v1: all its requests get 400",
+		},
+		{
+			name:      "stripping into a protected upstream path",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: required}, /x: {strip_prefix: true, upstream: API/admin}",
+			closed:    "/x/a", open: "/admin/a",
+			warning: "/x: all its requests get 400",
+		},
+		{
+			name:      "warning suggests an upstream path",
+			proxyAuth: "required",
+			routes:    "/x: {auth: off, strip_prefix: true}",
+			closed:    "/x/a",
+			warning:   "/x: like http://HOST/x;",
+		},
+		{
+			name:      "two routes strip to the same upstream path",
+			proxyAuth: "required",
+			routes:    "/a: {strip_prefix: true, upstream: http://b/x}, /x: {auth: off, strip_prefix: true, upstream: http://b/x}",
+			closed:    "/x/a", open: "/a",
+			warning: "/x: like http://HOST/x/PATH",
+		},
+		{
+			name:      "stripping into a less protected route",
+			proxyAuth: "required",
+			routes:    "/v1: {strip_prefix: true}, /health: {auth: off}",
+			open:      "/v1/a /v1/health /health",
+		},
+		{
+			name:      "stripping to another upstream",
+			proxyAuth: "required",
+			routes:    "/files: {auth: off, strip_prefix: true, upstream: http://files}",
+			open:      "/files/a",
+		},
+		{
+			name:      "protected route strips into the open default route",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: required, strip_prefix: true}",
+			open:      "/admin/a /a",
+			warning:   "/admin: can also be reached through the default route",
+		},
+		{
+			name:      "stripping closes every spelling of a protected path",
+			proxyAuth: "optional",
+			routes:    "/a: {auth: required}, /v1: {strip_prefix: true}",
+			closed:    "/v1/a /v1/A/b /v1/%61", open: "/v1/b",
+		},
 
 		// An upstream with a deeper path.
-		{"required", "/verify: {auth: off, strip_prefix: true, upstream: API/verify}", "", "/verify/a", ""},
-		{"optional", "/admin: {auth: required}, /up: {strip_prefix: true, upstream: API/admin/health}", "", "/up", ""},
-		{"optional", "/admin: {auth: required}, /x: {auth: off, upstream: API/admin}", "", "/x", "/x: the upstream's /admin/x can also be reached"},
+		{
+			name:      "upstream path equals the route's prefix",
+			proxyAuth: "required",
+			routes:    "/verify: {auth: off, strip_prefix: true, upstream: API/verify}",
+			open:      "/verify/a",
+		},
+		{
+			name:      "upstream path is below a protected route",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: required}, /up: {strip_prefix: true, upstream: API/admin/health}",
+			open:      "/up",
+		},
+		{
+			name:      "unstripped route leads below a protected route",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: required}, /x: {auth: off, upstream: API/admin}",
+			open:      "/x",
+			warning:   "/x: the upstream's /admin/x can also be reached",
+		},
 
 		// Nesting.
-		{"optional", "/admin: {auth: service_role}, /admin/reports: {upstream: http://b}", "", "/admin/reports", "/admin/reports: isn't inherited"},
-		{"required", "/admin: {auth: service_role}, /admin/a/b: {key_header: k}", "", "", "/admin/a/b: isn't inherited"},
-		{"optional", "/admin: {auth: service_role}, /admin/a: {}, /admin/b: {auth: required}, /admin/a/c: {key_header: k}", "", "/admin/a/c", ""},
-		{"required", "/a: {auth: off}, /a/b: {upstream: http://b}", "", "", ""},
-		{"required", "/a: {preflight: refuse}, /a/b: {key_header: k}", "", "", "/a/b: forwards preflights"},
-		{"required", "/a: {preflight: refuse}, /a/b: {preflight: forward}", "", "", ""},
+		{
+			name:      "nested route doesn't inherit auth",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: service_role}, /admin/reports: {upstream: http://b}",
+			open:      "/admin/reports",
+			warning:   "/admin/reports: isn't inherited",
+		},
+		{
+			name:      "deeply nested route doesn't inherit auth",
+			proxyAuth: "required",
+			routes:    "/admin: {auth: service_role}, /admin/a/b: {key_header: k}",
+			warning:   "/admin/a/b: isn't inherited",
+		},
+		{
+			name:      "nested routes that need no warning",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: service_role}, /admin/a: {}, /admin/b: {auth: required}, /admin/a/c: {key_header: k}",
+			open:      "/admin/a/c",
+		},
+		{
+			name:      "route nested in an open route",
+			proxyAuth: "required",
+			routes:    "/a: {auth: off}, /a/b: {upstream: http://b}",
+		},
+		{
+			name:      "nested route doesn't inherit preflight",
+			proxyAuth: "required",
+			routes:    "/a: {preflight: refuse}, /a/b: {key_header: k}",
+			warning:   "/a/b: forwards preflights",
+		},
+		{
+			name:      "nested route sets preflight itself",
+			proxyAuth: "required",
+			routes:    "/a: {preflight: refuse}, /a/b: {preflight: forward}",
+		},
 
 		// Names of one host.
-		{"optional", "/admin: {auth: required, upstream: 'http://127.0.0.1:80'}, /v2: {strip_prefix: true, upstream: http://LocalHost}", "/v2/admin", "/v2/a", ""},
-		{"optional", "/admin: {auth: required, upstream: 'http://[::1]:81'}, /v2: {strip_prefix: true, upstream: 'http://0.0.0.0:081'}", "/v2/admin", "", ""},
-		{"optional", "/admin: {auth: required}, /v2: {strip_prefix: true, upstream: http://api.}", "/v2/admin", "", ""},
-		{"optional", "/admin: {auth: required, upstream: 'http://localhost:1'}, /v2: {strip_prefix: true, upstream: 'http://localhost:2'}", "", "/v2/admin", ""},
+		{
+			name:      "localhost equals 127.0.0.1",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: required, upstream: 'http://127.0.0.1:80'}, /v2: {strip_prefix: true, upstream: http://LocalHost}",
+			closed:    "/v2/admin", open: "/v2/a",
+		},
+		{
+			name:      "IPv6 loopback equals 0.0.0.0",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: required, upstream: 'http://[::1]:81'}, /v2: {strip_prefix: true, upstream: 'http://0.0.0.0:081'}",
+			closed:    "/v2/admin",
+		},
+		{
+			name:      "trailing dot in the host name",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: required}, /v2: {strip_prefix: true, upstream: http://api.}",
+			closed:    "/v2/admin",
+		},
+		{
+			name:      "different ports are different upstreams",
+			proxyAuth: "optional",
+			routes:    "/admin: {auth: required, upstream: 'http://localhost:1'}, /v2: {strip_prefix: true, upstream: 'http://localhost:2'}",
+			open:      "/v2/admin",
+		},
 
 		// Requirements, deny and preflights.
-		{"required", "/a: {auth: " + users + "}, /v1: {strip_prefix: true}", "/v1/a", "/v1/b", ""},
-		{"required", "/a: {auth: " + admin + "}, /b: {auth: service_role}, /v1: {auth: " + admin + ", strip_prefix: true}", "", "/v1/a /v1/b", "/v1: can also be reached"},
-		{"required", "/internal: {auth: deny}, /v1: {strip_prefix: true}", "/v1/internal /v1/internal;a", "", ""},
-		{"required", "/v1: {strip_prefix: true}, /v1/internal: {auth: deny}", "/internal", "/a", ""},
-		{"required", "/a: {preflight: refuse}, /v1: {strip_prefix: true}", "/v1/a", "", ""},
-		{"optional", "/: {auth: deny}, /a: {auth: " + users + "}, /b: {}, /c: {auth: off, upstream: http://c, strip_prefix: true}", "", "/a /b /c", ""},
+		{
+			name:      "stripping into a route that requires a role",
+			proxyAuth: "required",
+			routes:    "/a: {auth: " + users + "}, /v1: {strip_prefix: true}",
+			closed:    "/v1/a", open: "/v1/b",
+		},
+		{
+			name:      "stripping into routes with the same or weaker requirements",
+			proxyAuth: "required",
+			routes:    "/a: {auth: " + admin + "}, /b: {auth: service_role}, /v1: {auth: " + admin + ", strip_prefix: true}",
+			open:      "/v1/a /v1/b",
+			warning:   "/v1: can also be reached",
+		},
+		{
+			name:      "stripping into a denied route",
+			proxyAuth: "required",
+			routes:    "/internal: {auth: deny}, /v1: {strip_prefix: true}",
+			closed:    "/v1/internal /v1/internal;a",
+		},
+		{
+			name:      "denied route below a stripping route",
+			proxyAuth: "required",
+			routes:    "/v1: {strip_prefix: true}, /v1/internal: {auth: deny}",
+			closed:    "/internal", open: "/a",
+		},
+		{
+			name:      "stripping into a route that refuses preflights",
+			proxyAuth: "required",
+			routes:    "/a: {preflight: refuse}, /v1: {strip_prefix: true}",
+			closed:    "/v1/a",
+		},
+		{
+			name:      "exceptions to a denied root",
+			proxyAuth: "optional",
+			routes:    "/: {auth: deny}, /a: {auth: " + users + "}, /b: {}, /c: {auth: off, upstream: http://c, strip_prefix: true}",
+			open:      "/a /b /c",
+		},
 
 		// Costs, limits and plans.
-		{"required", "/a: {cost: 5}, /b: {cost: 1}, /v1: {cost: 1, strip_prefix: true}", "/v1/a /v1/%41", "/v1/b", "/v1: give both the same auth and cost"},
-		{"required", "/: {cost: 1}, /a: {cost: 1, cost_header: N}, /v1: {cost: 1, strip_prefix: true}", "/v1/a", "/v1/b", ""},
-		{"required", "/: {cost: 2}, /v1: {cost: 1, strip_prefix: true}", "/v1/a", "/a", "/v1: which costs more"},
-		{"required", "/: {cost: 2}, /cheap: {cost: 1}, /limited: {cost: 2}, /limited/free: {cost: 0}", "", "/cheap /limited/free", ""},
-		{"optional", "/: {cost: 1}, /v1: {auth: off, cost: 1, strip_prefix: true}", "/v1/a", "", "/v1: which costs more"},
-		{"required", "/limited: {}, /v1: {strip_prefix: true}", "/v1/limited", "/v1/a /limited", ""},
-		{"required", "/limited: {strip_prefix: true}", "", "/limited/a /a", "/limited: give them different paths"},
-		{"required", "/a: {auth: {roles: anon, plans: pro}}, /v1: {strip_prefix: true}", "/v1/a", "", ""},
-		{"required", "/: {auth: {roles: anon, plans: pro}}, /v1: {auth: {roles: anon}, strip_prefix: true}", "/v1/a", "", "/v1: on plan pro"},
-		{"required", "/: {auth: {roles: anon, plans: pro}}, /v1: {auth: {roles: anon, plans: [pro, team]}, strip_prefix: true}", "/v1/a", "", "/v1: 400"},
-		{"required", "/: {auth: {roles: anon, plans: [team, pro]}}, /v1: {auth: {roles: anon, plans: [pro, team]}, strip_prefix: true}", "", "/v1/a", ""},
+		{
+			name:      "stripping into a more expensive route",
+			proxyAuth: "required",
+			routes:    "/a: {cost: 5}, /b: {cost: 1}, /v1: {cost: 1, strip_prefix: true}",
+			closed:    "/v1/a /v1/%41", open: "/v1/b",
+			warning: "/v1: give both the same auth and cost",
+		},
+		{
+			name:      "stripping into a route with a cost header",
+			proxyAuth: "required",
+			routes:    "/: {cost: 1}, /a: {cost: 1, cost_header: N}, /v1: {cost: 1, strip_prefix: true}",
+			closed:    "/v1/a", open: "/v1/b",
+		},
+		{
+			name:      "stripping into a more expensive root",
+			proxyAuth: "required",
+			routes:    "/: {cost: 2}, /v1: {cost: 1, strip_prefix: true}",
+			closed:    "/v1/a", open: "/a",
+			warning: "/v1: which costs more",
+		},
+		{
+			name:      "cheaper routes without stripping",
+			proxyAuth: "required",
+			routes:    "/: {cost: 2}, /cheap: {cost: 1}, /limited: {cost: 2}, /limited/free: {cost: 0}",
+			open:      "/cheap /limited/free",
+		},
+		{
+			name:      "open route strips into a priced root",
+			proxyAuth: "optional",
+			routes:    "/: {cost: 1}, /v1: {auth: off, cost: 1, strip_prefix: true}",
+			closed:    "/v1/a",
+			warning:   "/v1: which costs more",
+		},
+		{
+			name:      "stripping into a rate-limited route",
+			proxyAuth: "required",
+			routes:    "/limited: {}, /v1: {strip_prefix: true}",
+			closed:    "/v1/limited", open: "/v1/a /limited",
+		},
+		{
+			name:      "rate-limited route strips into the default route",
+			proxyAuth: "required",
+			routes:    "/limited: {strip_prefix: true}",
+			open:      "/limited/a /a",
+			warning:   "/limited: give them different paths",
+		},
+		{
+			name:      "stripping into a route that requires a plan",
+			proxyAuth: "required",
+			routes:    "/a: {auth: {roles: anon, plans: pro}}, /v1: {strip_prefix: true}",
+			closed:    "/v1/a",
+		},
+		{
+			name:      "stripping into a root that requires a plan",
+			proxyAuth: "required",
+			routes:    "/: {auth: {roles: anon, plans: pro}}, /v1: {auth: {roles: anon}, strip_prefix: true}",
+			closed:    "/v1/a",
+			warning:   "/v1: on plan pro",
+		},
+		{
+			name:      "stripping route admits more plans than the root",
+			proxyAuth: "required",
+			routes:    "/: {auth: {roles: anon, plans: pro}}, /v1: {auth: {roles: anon, plans: [pro, team]}, strip_prefix: true}",
+			closed:    "/v1/a",
+			warning:   "/v1: 400",
+		},
+		{
+			name:      "same plans in another order",
+			proxyAuth: "required",
+			routes:    "/: {auth: {roles: anon, plans: [team, pro]}}, /v1: {auth: {roles: anon, plans: [pro, team]}, strip_prefix: true}",
+			open:      "/v1/a",
+		},
 	} {
-		table := tableOf(t, c.proxyAuth, c.routes)
-		for paths, want := range map[string]error{c.closed: ErrOtherRoute, c.open: nil} {
-			for path := range strings.FieldsSeq(paths) {
-				if _, err := table.Find(path); !errors.Is(err, want) {
-					t.Errorf("%s: %s: got %v, want %v", c.routes, path, err, want)
+		t.Run(c.name, func(t *testing.T) {
+			table := tableOf(t, c.proxyAuth, c.routes)
+			for paths, want := range map[string]error{c.closed: ErrOtherRoute, c.open: nil} {
+				for path := range strings.FieldsSeq(paths) {
+					if _, err := table.Find(path); !errors.Is(err, want) {
+						t.Errorf("Find(%q) returned %v, want %v", path, err, want)
+					}
 				}
 			}
-		}
-		warnings := table.Warnings()
-		prefix, text, _ := strings.Cut(c.warning, ": ")
-		isRight := len(warnings) == 0 && c.warning == ""
-		if len(warnings) == 1 {
-			isRight = warnings[0].Route.Prefix == prefix && strings.Contains(warnings[0].Text, text)
-		}
-		if !isRight {
-			t.Errorf("%s: got the warnings %v, want %q", c.routes, warnings, c.warning)
-		}
+			warnings := table.Warnings()
+			prefix, text, _ := strings.Cut(c.warning, ": ")
+			isRight := len(warnings) == 0 && c.warning == ""
+			if len(warnings) == 1 {
+				isRight = warnings[0].Route.Prefix == prefix && strings.Contains(warnings[0].Text, text)
+			}
+			if !isRight {
+				t.Errorf("Warnings() = %v, want %q", warnings, c.warning)
+			}
+		})
 	}
 }
 
