@@ -88,21 +88,66 @@ func TestProxyProtocol_WhoIsServedAndLogged(t *testing.T) {
 		peer, sent                  string
 		wantPeer, wantData, wantLog string
 	}{
-		"missing":            {HeaderRequired, balancer, request, balancer, "", missingHeader},
-		"invalid":            {HeaderRequired, balancer, invalid + request, balancer, "", invalidHeader},
-		"bare connect":       {HeaderRequired, balancer, "", balancer, "", ""},
-		"only a header":      {HeaderRequired, balancer, v2, visitor, "", ""},
-		"second header":      {HeaderRequired, balancer, "PROXY UNKNOWN\r\n" + v1, balancer, v1, ""},
-		"optional":           {HeaderOptional, balancer, v1 + request, visitor, request, ""},
-		"optional, missing":  {HeaderOptional, balancer, request, balancer, request, missingOptionalHeader},
-		"optional, invalid":  {HeaderOptional, balancer, invalid + request, balancer, "", invalidHeader},
-		"ignored":            {HeaderIgnored, balancer, v2 + request, balancer, request, ""},
-		"ignored, missing":   {HeaderIgnored, balancer, request, balancer, request, ""},
-		"unlisted":           {HeaderRequired, "10.0.1.1", request, "10.0.1.1", request, ""},
-		"unlisted, private":  {HeaderRequired, "10.0.1.1", v1, "10.0.1.1", v1, unexpectedHeader},
-		"unlisted, loopback": {HeaderOptional, "::1", v2, "::1", v2, unexpectedHeader},
-		"unlisted, public":   {HeaderRequired, "192.0.2.9", v1, "192.0.2.9", v1, publicHeader},
-		"unlisted, shared":   {HeaderRequired, "100.64.0.9", v2, "100.64.0.9", v2, unexpectedHeader},
+		"missing": {
+			use: HeaderRequired, peer: balancer, sent: request,
+			wantPeer: balancer, wantLog: missingHeader,
+		},
+		"invalid": {
+			use: HeaderRequired, peer: balancer, sent: invalid + request,
+			wantPeer: balancer, wantLog: invalidHeader,
+		},
+		"bare connect": {
+			use: HeaderRequired, peer: balancer,
+			wantPeer: balancer,
+		},
+		"only a header": {
+			use: HeaderRequired, peer: balancer, sent: v2,
+			wantPeer: visitor,
+		},
+		"second header": {
+			use: HeaderRequired, peer: balancer, sent: "PROXY UNKNOWN\r\n" + v1,
+			wantPeer: balancer, wantData: v1,
+		},
+		"optional": {
+			use: HeaderOptional, peer: balancer, sent: v1 + request,
+			wantPeer: visitor, wantData: request,
+		},
+		"optional, missing": {
+			use: HeaderOptional, peer: balancer, sent: request,
+			wantPeer: balancer, wantData: request, wantLog: missingOptionalHeader,
+		},
+		"optional, invalid": {
+			use: HeaderOptional, peer: balancer, sent: invalid + request,
+			wantPeer: balancer, wantLog: invalidHeader,
+		},
+		"ignored": {
+			use: HeaderIgnored, peer: balancer, sent: v2 + request,
+			wantPeer: balancer, wantData: request,
+		},
+		"ignored, missing": {
+			use: HeaderIgnored, peer: balancer, sent: request,
+			wantPeer: balancer, wantData: request,
+		},
+		"unlisted": {
+			use: HeaderRequired, peer: "10.0.1.1", sent: request,
+			wantPeer: "10.0.1.1", wantData: request,
+		},
+		"unlisted, private": {
+			use: HeaderRequired, peer: "10.0.1.1", sent: v1,
+			wantPeer: "10.0.1.1", wantData: v1, wantLog: unexpectedHeader,
+		},
+		"unlisted, loopback": {
+			use: HeaderOptional, peer: "::1", sent: v2,
+			wantPeer: "::1", wantData: v2, wantLog: unexpectedHeader,
+		},
+		"unlisted, public": {
+			use: HeaderRequired, peer: "192.0.2.9", sent: v1,
+			wantPeer: "192.0.2.9", wantData: v1, wantLog: publicHeader,
+		},
+		"unlisted, shared": {
+			use: HeaderRequired, peer: "100.64.0.9", sent: v2,
+			wantPeer: "100.64.0.9", wantData: v2, wantLog: unexpectedHeader,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			log := testkit.CaptureLog(t)
