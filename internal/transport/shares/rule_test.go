@@ -253,35 +253,50 @@ func TestRule_KeepsItsPromises(t *testing.T) {
 
 func TestRule_LimitsOfTheManual(t *testing.T) {
 	for _, c := range []struct{ files, client, subscriptions, all int }{
-		{1024, 0, 264, 352}, {1024, 1, 264, 352},
-		{4096, 0, 1272, 1696}, {4096, 1, 1080, 1440},
-		{65536, 0, 11520, 15360}, {65536, 1, 8640, 11520},
+		{files: 1024, client: 0, subscriptions: 264, all: 352},
+		{files: 1024, client: 1, subscriptions: 264, all: 352},
+		{files: 4096, client: 0, subscriptions: 1272, all: 1696},
+		{files: 4096, client: 1, subscriptions: 1080, all: 1440},
+		{files: 65536, client: 0, subscriptions: 11520, all: 15360},
+		{files: 65536, client: 1, subscriptions: 8640, all: 11520},
 	} {
-		s := newScene(t, c.files, 1)
-		subscriptions := s.fill(request{client: c.client, group: subscribers}, c.files)
-		all := subscriptions + s.fill(request{client: c.client}, c.files)
-		if subscriptions != c.subscriptions || all != c.all {
-			t.Errorf("%d subscriptions fit, and %d requests including those; want %+v", subscriptions, all, c)
-		}
+		t.Run(fmt.Sprintf("%d files, client %d", c.files, c.client), func(t *testing.T) {
+			s := newScene(t, c.files, 1)
+			subscriptions := s.fill(request{client: c.client, group: subscribers}, c.files)
+			all := subscriptions + s.fill(request{client: c.client}, c.files)
+			if subscriptions != c.subscriptions || all != c.all {
+				t.Errorf("%d subscriptions fit, and %d requests including those; want %+v", subscriptions, all, c)
+			}
+		})
 	}
 }
 
 func TestRule_HungUpstreamsLeaveSpaceBeyondAMinimum(t *testing.T) {
 	const files = 1024
-	for _, c := range []struct{ upstreams, hung, streams, subscriptions int }{
-		{2, 1, 30, 0}, {2, 1, 150, 0}, {2, 1, 30, 264}, {3, 1, 120, 0}, {3, 2, 30, 0}, {8, 1, 45, 0},
+	for _, c := range []struct {
+		name                                    string
+		upstreams, hung, streams, subscriptions int
+	}{
+		{name: "one of two hangs", upstreams: 2, hung: 1, streams: 30, subscriptions: 0},
+		{name: "one of two hangs, many streams", upstreams: 2, hung: 1, streams: 150, subscriptions: 0},
+		{name: "one of two hangs, many subscriptions", upstreams: 2, hung: 1, streams: 30, subscriptions: 264},
+		{name: "one of three hangs", upstreams: 3, hung: 1, streams: 120, subscriptions: 0},
+		{name: "two of three hang", upstreams: 3, hung: 2, streams: 30, subscriptions: 0},
+		{name: "one of eight hangs", upstreams: 8, hung: 1, streams: 45, subscriptions: 0},
 	} {
-		s := newScene(t, files, c.upstreams)
-		s.fill(request{group: subscribers}, c.subscriptions)
-		s.fill(request{}, c.streams)
-		for i := range files {
-			hung := 1 + i%c.hung
-			s.fill(request{upstream: hung, group: hung}, 1)
-		}
+		t.Run(c.name, func(t *testing.T) {
+			s := newScene(t, files, c.upstreams)
+			s.fill(request{group: subscribers}, c.subscriptions)
+			s.fill(request{}, c.streams)
+			for i := range files {
+				hung := 1 + i%c.hung
+				s.fill(request{upstream: hung, group: hung}, 1)
+			}
 
-		if s.fill(request{}, 1) == 0 {
-			t.Errorf("%+v: the working upstream's next request was rejected, want it to run alongside its streams", c)
-		}
+			if s.fill(request{}, 1) == 0 {
+				t.Errorf("%+v: the working upstream's next request was rejected, want it to run alongside its streams", c)
+			}
+		})
 	}
 }
 
