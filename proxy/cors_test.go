@@ -27,57 +27,121 @@ func TestCORS_GatewayDecides(t *testing.T) {
 		ofPreflight  = "Origin, Access-Control-Request-Method, Access-Control-Request-Headers"
 	)
 	for _, c := range []struct {
+		name            string
 		request, origin string
 		status          int
 		allowed, vary   string
 		exposed         string // some of the names; empty if there are none
 	}{
-		{"GET /a", ours, 200, ours, "Accept, Origin", "X-Total X-Volcano-Request-Id Ratelimit Date"},
-		{"GET /a", theirs, 200, "", "Accept, Origin", ""},
-		{"GET /a", "", 200, "", "Accept, Origin", ""},
-		{"GET /cached", ours, 304, ours, "Accept, Origin", ""},
-		{"GET /public", "", 200, "*", "Accept", "*"},
-		{"GET /own", theirs, 200, "the API's", "Accept", ""},
+		{
+			name:    "listed origin",
+			request: "GET /a", origin: ours,
+			status: 200, allowed: ours, vary: "Accept, Origin", exposed: "X-Total X-Volcano-Request-Id Ratelimit Date",
+		},
+		{
+			name:    "unlisted origin",
+			request: "GET /a", origin: theirs,
+			status: 200, vary: "Accept, Origin",
+		},
+		{
+			name:    "no origin",
+			request: "GET /a",
+			status:  200, vary: "Accept, Origin",
+		},
+		{
+			name:    "not modified",
+			request: "GET /cached", origin: ours,
+			status: 304, allowed: ours, vary: "Accept, Origin",
+		},
+		{
+			name:    "route that allows any origin",
+			request: "GET /public",
+			status:  200, allowed: "*", vary: "Accept", exposed: "*",
+		},
+		{
+			name:    "route that leaves CORS to the API",
+			request: "GET /own", origin: theirs,
+			status: 200, allowed: "the API's", vary: "Accept",
+		},
 
-		{"GET /closed", ours, 403, ours, "Origin", "X-Volcano-Request-Id"},
-		{"GET /closed", theirs, 403, "", "Origin", ""},
-		{"GET /Closed", ours, 400, ours, "Origin", "X-Volcano-Request-Id"},
-		{"GET /Closed", theirs, 400, "", "Origin", ""},
+		{
+			name:    "denied route, listed origin",
+			request: "GET /closed", origin: ours,
+			status: 403, allowed: ours, vary: "Origin", exposed: "X-Volcano-Request-Id",
+		},
+		{
+			name:    "denied route, unlisted origin",
+			request: "GET /closed", origin: theirs,
+			status: 403, vary: "Origin",
+		},
+		{
+			name:    "ambiguous path, listed origin",
+			request: "GET /Closed", origin: ours,
+			status: 400, allowed: ours, vary: "Origin", exposed: "X-Volcano-Request-Id",
+		},
+		{
+			name:    "ambiguous path, unlisted origin",
+			request: "GET /Closed", origin: theirs,
+			status: 400, vary: "Origin",
+		},
 
-		{"OPTIONS /closed", ours, 204, ours, ofPreflight, ""},
-		{"OPTIONS /Closed?_method=PUT", ours, 204, ours, ofPreflight, ""},
-		{"OPTIONS /a", theirs, 403, "", "Origin", ""},
-		{"OPTIONS /public", "null", 204, "*", ofPreflight, ""},
-		{"OPTIONS /own", ours, 200, "the API's", "Accept", ""},
+		{
+			name:    "preflight for a denied route",
+			request: "OPTIONS /closed", origin: ours,
+			status: 204, allowed: ours, vary: ofPreflight,
+		},
+		{
+			name:    "preflight for an ambiguous path",
+			request: "OPTIONS /Closed?_method=PUT", origin: ours,
+			status: 204, allowed: ours, vary: ofPreflight,
+		},
+		{
+			name:    "preflight from an unlisted origin",
+			request: "OPTIONS /a", origin: theirs,
+			status: 403, vary: "Origin",
+		},
+		{
+			name:    "preflight from the null origin",
+			request: "OPTIONS /public", origin: "null",
+			status: 204, allowed: "*", vary: ofPreflight,
+		},
+		{
+			name:    "preflight left to the API",
+			request: "OPTIONS /own", origin: ours,
+			status: 200, allowed: "the API's", vary: "Accept",
+		},
 	} {
 		r := g.do(requestText(c.request, "Origin: "+c.origin, "Access-Control-Request-Method: PUT", "Access-Control-Request-Headers: x-a"))
-		get := func(name string) string { return strings.Join(r.Header.Values("Access-Control-"+name), "|") }
 
-		check := func(what string, got, want any) {
-			t.Helper()
-			if got != want {
-				t.Errorf("%s from the origin %q: %s is %#v, want %#v", c.request, c.origin, what, got, want)
+		t.Run(c.name, func(t *testing.T) {
+			get := func(name string) string { return strings.Join(r.Header.Values("Access-Control-"+name), "|") }
+
+			check := func(what string, got, want any) {
+				t.Helper()
+				if got != want {
+					t.Errorf("%s from the origin %q: %s is %#v, want %#v", c.request, c.origin, what, got, want)
+				}
 			}
-		}
-		check("the status", r.StatusCode, c.status)
-		check("Allow-Origin", get("Allow-Origin"), c.allowed)
-		check("Vary", r.Header.Get("Vary"), c.vary)
-		check("Allow-Credentials", get("Allow-Credentials") == "true", c.allowed == ours)
+			check("the status", r.StatusCode, c.status)
+			check("Allow-Origin", get("Allow-Origin"), c.allowed)
+			check("Vary", r.Header.Get("Vary"), c.vary)
+			check("Allow-Credentials", get("Allow-Credentials") == "true", c.allowed == ours)
 
-		exposed := get("Expose-Headers")
-		if c.exposed == "" {
-			check("Expose-Headers", exposed, "")
-		}
-		for name := range strings.FieldsSeq(c.exposed) {
-			if !strings.Contains(exposed, name) {
-				t.Errorf("%s from the origin %q exposes %q, want %s among them", c.request, c.origin, exposed, name)
+			exposed := get("Expose-Headers")
+			if c.exposed == "" {
+				check("Expose-Headers", exposed, "")
 			}
-		}
+			for name := range strings.FieldsSeq(c.exposed) {
+				if !strings.Contains(exposed, name) {
+					t.Errorf("%s from the origin %q exposes %q, want %s among them", c.request, c.origin, exposed, name)
+				}
+			}
 
-		answer := get("Allow-Methods") + " " + get("Allow-Headers") + " " + get("Max-Age") + r.Header.Get("RateLimit")
-		if c.status == http.StatusNoContent && answer != "PUT x-a 600" {
-			t.Errorf("%s is answered with %q, want what it asked for, for 600 seconds, and no count", c.request, answer)
-		}
+			answer := get("Allow-Methods") + " " + get("Allow-Headers") + " " + get("Max-Age") + r.Header.Get("RateLimit")
+			if c.status == http.StatusNoContent && answer != "PUT x-a 600" {
+				t.Errorf("%s is answered with %q, want what it asked for, for 600 seconds, and no count", c.request, answer)
+			}
+		})
 	}
 }
 

@@ -17,11 +17,14 @@ func TestErrors_AllowOriginAfterPanicAndParseError(t *testing.T) {
 	const page = "https://app.test"
 	cookies := "Cookie: " + strings.Repeat("x", middleware.MaxHeader)
 	for name, c := range map[string]struct{ first, second, status, allowed string }{
-		"panic":                   {"Origin: " + page, "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.Anon}), "500", page},
-		"too large":               {"origin: " + page, cookies, "431", page},
-		"origin beyond the limit": {cookies, "Origin: " + page, "431", "*"},
-		"invalid origin":          {"Origin: a\rb", cookies, "400", "*"},
-		"invalid length":          {"Accept: */*", "Content-Length: x", "400", "*"},
+		"panic": {
+			first: "Origin: " + page, second: "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.Anon}),
+			status: "500", allowed: page,
+		},
+		"too large":               {first: "origin: " + page, second: cookies, status: "431", allowed: page},
+		"origin beyond the limit": {first: cookies, second: "Origin: " + page, status: "431", allowed: "*"},
+		"invalid origin":          {first: "Origin: a\rb", second: cookies, status: "400", allowed: "*"},
+		"invalid length":          {first: "Accept: */*", second: "Content-Length: x", status: "400", allowed: "*"},
 	} {
 		r := g.get("/", c.first, c.second)
 		r.want(t, name, c.status)

@@ -54,11 +54,11 @@ func TestAfterAWait_PreflightIsAnsweredIfItsRouteGotCORS(t *testing.T) {
 	g := startBusyGateway(t, serveEvents, withCapacityOfOne)
 	const listed = "https://a.example"
 	cases := []struct{ path, origin, status, allowed string }{
-		{"/a", listed, "204", listed},
-		{"/a", "https://b.example", "403", ""},
-		{"/open", listed, "204", listed},
-		{"/closed", listed, "204", listed},
-		{"/Closed", listed, "204", listed},
+		{path: "/a", origin: listed, status: "204", allowed: listed},
+		{path: "/a", origin: "https://b.example", status: "403"},
+		{path: "/open", origin: listed, status: "204", allowed: listed},
+		{path: "/closed", origin: listed, status: "204", allowed: listed},
+		{path: "/Closed", origin: listed, status: "204", allowed: listed},
 	}
 
 	var waiters []*client

@@ -37,15 +37,15 @@ func TestResponse_KeepAlive(t *testing.T) {
 		status             int
 		want               string
 	}{
-		{"GET", "/a", "", 200, "GET/a "},
-		{"HEAD", "/a", "", 200, ""},
-		{"POST", "/b", "abc", 200, "POST/b abc"},
-		{"GET", "/204", "", 204, ""},
-		{"GET", "/304", "", 304, ""},
-		{"PUT", "/chunked", large, 200, "PUT/chunked " + large},
-		{"GET", "/418", "", 418, "GET/418 "},
-		{"HEAD", "/chunked", "", 200, ""},
-		{"GET", "/z", "", 200, "GET/z "},
+		{method: "GET", path: "/a", status: 200, want: "GET/a "},
+		{method: "HEAD", path: "/a", status: 200},
+		{method: "POST", path: "/b", body: "abc", status: 200, want: "POST/b abc"},
+		{method: "GET", path: "/204", status: 204},
+		{method: "GET", path: "/304", status: 304},
+		{method: "PUT", path: "/chunked", body: large, status: 200, want: "PUT/chunked " + large},
+		{method: "GET", path: "/418", status: 418, want: "GET/418 "},
+		{method: "HEAD", path: "/chunked", status: 200},
+		{method: "GET", path: "/z", status: 200, want: "GET/z "},
 	}
 	texts := make([]string, len(requests))
 	for i, r := range requests {

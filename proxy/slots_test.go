@@ -188,23 +188,41 @@ func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 	for name, c := range map[string]struct {
 		request       string
 		before, after string // policies
-		passes        time.Duration
+		elapsed       time.Duration
 		status        int
 		text          string
 	}{
-		"nothing changes":        {key, required, required, 0, 200, ""},
-		"revoked":                {key, "{}", revoked, 0, 401, "this key was revoked"},
-		"suspended":              {key, "{}", fmt.Sprintf("projects: {%s: {suspended: fully}}", project), 0, 403, "suspended"},
-		"partly suspended":       {key, "{}", fmt.Sprintf("projects: {%s: {suspended: partly}}", project), 0, 200, ""},
-		"expired":                {user, required, required, 2 * time.Hour, 200, ""},
-		"route closed":           {key, "{}", "routes: {/a: {auth: deny}}", 0, 403, "closed"},
-		"credential now needed":  {requestText("GET /a"), "{}", required, 0, 401, "missing"},
-		"credential now checked": {key, "routes: {/a: {auth: off}}", required, 0, 401, "while the request waited"},
-		"now anonymous":          {inQuery, "{}", revoked, 0, 401, "while the request waited"},
-		"no longer forwarded":    {requestText("GET /a/locks"), "{}", "routes: {/a: {strip_prefix: true}}", 0, 404, "not_found"},
-		"preflight":              {preflight, required, required, 0, 200, ""},
-		"preflight now refused":  {preflight, required, "routes: {/a: {auth: required, preflight: refuse}}", 0, 401, "missing"},
-		"preflight now closed":   {preflight, required, "routes: {/a: {auth: deny}}", 0, 403, "closed"},
+		"nothing changes": {request: key, before: required, after: required, status: 200},
+		"revoked":         {request: key, before: "{}", after: revoked, status: 401, text: "this key was revoked"},
+		"suspended": {
+			request: key, before: "{}", after: fmt.Sprintf("projects: {%s: {suspended: fully}}", project),
+			status: 403, text: "suspended",
+		},
+		"partly suspended": {
+			request: key, before: "{}", after: fmt.Sprintf("projects: {%s: {suspended: partly}}", project),
+			status: 200,
+		},
+		"expired":               {request: user, before: required, after: required, elapsed: 2 * time.Hour, status: 200},
+		"route closed":          {request: key, before: "{}", after: "routes: {/a: {auth: deny}}", status: 403, text: "closed"},
+		"credential now needed": {request: requestText("GET /a"), before: "{}", after: required, status: 401, text: "missing"},
+		"credential now checked": {
+			request: key, before: "routes: {/a: {auth: off}}", after: required,
+			status: 401, text: "while the request waited",
+		},
+		"now anonymous": {request: inQuery, before: "{}", after: revoked, status: 401, text: "while the request waited"},
+		"no longer forwarded": {
+			request: requestText("GET /a/locks"), before: "{}", after: "routes: {/a: {strip_prefix: true}}",
+			status: 404, text: "not_found",
+		},
+		"preflight": {request: preflight, before: required, after: required, status: 200},
+		"preflight now refused": {
+			request: preflight, before: required, after: "routes: {/a: {auth: required, preflight: refuse}}",
+			status: 401, text: "missing",
+		},
+		"preflight now closed": {
+			request: preflight, before: required, after: "routes: {/a: {auth: deny}}",
+			status: 403, text: "closed",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -213,7 +231,7 @@ func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 			waiter := g.queue(c.request)
 
 			g.setPolicy("%s", c.after)
-			g.ahead.Store(int64(c.passes))
+			g.ahead.Store(int64(c.elapsed))
 			g.free()
 
 			if r := waiter.read(http.MethodGet); r.StatusCode != c.status || !strings.Contains(r.body, c.text) {
