@@ -2,6 +2,7 @@ package slots
 
 import (
 	"errors"
+	"fmt"
 	"net/netip"
 	"slices"
 	"testing"
@@ -91,26 +92,28 @@ func (s *oneSlot) wantNext(t *testing.T, want ...string) {
 
 func TestSlots_Share(t *testing.T) {
 	for _, c := range []struct{ limit, clients, each, left int }{
-		{1, 1, 1, 0}, // a small limit can be used completely
-		{4, 1, 3, 1},
-		{512, 1, 384, 128},
-		{512, 2, 219, 73},
-		{512, 10, 49, 17},
+		{limit: 1, clients: 1, each: 1, left: 0}, // a small limit can be used completely
+		{limit: 4, clients: 1, each: 3, left: 1},
+		{limit: 512, clients: 1, each: 384, left: 128},
+		{limit: 512, clients: 2, each: 219, left: 73},
+		{limit: 512, clients: 10, each: 49, left: 17},
 	} {
-		s := New(c.limit)
-		for range c.limit {
-			for client := range c.clients {
-				s.TryAcquire(address(client))
+		t.Run(fmt.Sprintf("%d slots, %d clients", c.limit, c.clients), func(t *testing.T) {
+			s := New(c.limit)
+			for range c.limit {
+				for client := range c.clients {
+					s.TryAcquire(address(client))
+				}
 			}
-		}
 
-		each, left := s.shares.Clients[address(0)], c.limit-s.Used()
-		if each < c.each-1 || each > c.each+1 || left > c.left+1 {
-			t.Errorf("%d clients of %d slots: the first has %d, and %d are left; want %d and %d", c.clients, c.limit, each, left, c.each, c.left)
-		}
-		if _, ok := s.TryAcquire(address(1000)); ok != (c.left > 0) {
-			t.Errorf("%d clients of %d slots: a further client got a slot: %t, want %t", c.clients, c.limit, ok, !ok)
-		}
+			each, left := s.shares.Clients[address(0)], c.limit-s.Used()
+			if each < c.each-1 || each > c.each+1 || left > c.left+1 {
+				t.Errorf("%d clients of %d slots: the first has %d, and %d are left; want %d and %d", c.clients, c.limit, each, left, c.each, c.left)
+			}
+			if _, ok := s.TryAcquire(address(1000)); ok != (c.left > 0) {
+				t.Errorf("%d clients of %d slots: a further client got a slot: %t, want %t", c.clients, c.limit, ok, !ok)
+			}
+		})
 	}
 }
 
