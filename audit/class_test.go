@@ -26,7 +26,7 @@ func TestClass_OnlyANewOrEndedLeaseChangesOwnership(t *testing.T) {
 			TTLSeconds: 30, AcquiredAt: c.acquired, ExpiresAt: "2026-07-20T14:00:31.000Z",
 		}
 		if got := e.Class(); got != c.want {
-			t.Errorf("%s has the class %q, want %q", name, got, c.want)
+			t.Errorf("%s: got class %q, want %q", name, got, c.want)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-var usualLine = NewEntry(Event{
+var typicalLine = NewEntry(Event{
 	RequestID: "bdd21d72-1277-4343-be32-284ad670928f", Time: time.Date(2026, 12, 17, 12, 50, 57, 762421451, time.UTC),
 	ProjectID: "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11", KeyID: "shop-1", CredentialKind: "service_role", OldSecret: true,
 	Operation: Forward, Method: "GET", Path: "/orders/7,{8}", Route: "/orders", Upstream: "10.0.0.9:3000",
@@ -15,27 +15,27 @@ var usualLine = NewEntry(Event{
 	UpstreamMS: 0.9, Plan: "pro", UserAgent: "curl/8.5.0",
 }).Line
 
-func TestDecode_ReadsTheUsualLineItself(t *testing.T) {
-	if !new(Event).decode(string(usualLine)) {
-		t.Errorf("%s was left to encoding/json, which makes reports several times slower", usualLine)
+func TestDecode_TypicalLineUsesFastPath(t *testing.T) {
+	if !new(Event).decode(string(typicalLine)) {
+		t.Errorf("decode rejected %s; the fallback to encoding/json makes reports several times slower", typicalLine)
 	}
 }
 
-func TestMayNeedUnescaping_FindsEachByteAtEachPlace(t *testing.T) {
+func TestMayNeedUnescaping_ChecksEveryByteAtEveryPosition(t *testing.T) {
 	for value := range 256 {
 		want := value < ' ' || value > '~' || value == '\\'
-		for place := range 19 {
+		for pos := range 19 {
 			text := []byte(" ~[]a ~[]a ~[]a ~[]")
-			text[place] = byte(value)
+			text[pos] = byte(value)
 			if got := mayNeedUnescaping(string(text)); got != want {
-				t.Errorf("%q: got %v, want %v", text, got, want)
+				t.Errorf("mayNeedUnescaping(%q) = %v, want %v", text, got, want)
 			}
 		}
 	}
 }
 
 func FuzzDecode(f *testing.F) {
-	f.Add(string(usualLine))
+	f.Add(string(typicalLine))
 	for _, line := range []string{
 		`{"path":"a\"b"}`, `{"path":"é"}`, "{\"path\":\"\xff\"}", "{\"path\":\"\t\"}", `{"path":7}`, `{"path":"}`, `{"path":null}`, `{"PATH":"/"}`,
 		`{"status":+1}`, `{"status":01}`, `{"status":1.0}`, `{"status":"1"}`, `{"status":99999999999999999999}`, `{"status":1,"status":2}`,
@@ -60,12 +60,12 @@ func FuzzDecode(f *testing.F) {
 func BenchmarkDecode(b *testing.B) {
 	b.Run("own", func(b *testing.B) {
 		for b.Loop() {
-			new(Event).decode(string(usualLine))
+			new(Event).decode(string(typicalLine))
 		}
 	})
 	b.Run("reflection", func(b *testing.B) {
 		for b.Loop() {
-			_ = json.Unmarshal(usualLine, new(Event))
+			_ = json.Unmarshal(typicalLine, new(Event))
 		}
 	})
 }

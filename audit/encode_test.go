@@ -16,7 +16,7 @@ func TestNewEntry_EncodesLikeEncodingJSON(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 3000 {
 		var e Event
-		filled := random.Float64() // share of the fields
+		filled := random.Float64() // fraction of the fields to set
 		for field, value := range reflect.ValueOf(&e).Elem().Fields() {
 			generated := randomValue(random, value.Type())
 			if generated == nil {
@@ -28,12 +28,12 @@ func TestNewEntry_EncodesLikeEncodingJSON(t *testing.T) {
 		}
 
 		if got, want := NewEntry(e).Line, jsonline.EncodeForLog(&e); !bytes.Equal(got, want) {
-			t.Fatalf("%#v\ngot  %s\nwant %s", e, got, want)
+			t.Fatalf("encoding %#v:\ngot  %s\nwant %s", e, got, want)
 		}
 	}
 }
 
-func TestNewEntry_EscapesWhatWouldHideTheLine(t *testing.T) {
+func TestNewEntry_EscapesControlCharactersAndNoncharacters(t *testing.T) {
 	const path = "/é😀\x7f\u0085\u009f\ufdd0\uffff\U0001fffe"
 	const want = `"path":"/é😀\u007f\u0085\u009f\ufdd0\uffff\ud83f\udffe"`
 
@@ -46,8 +46,8 @@ func TestNewEntry_EscapesWhatWouldHideTheLine(t *testing.T) {
 	}
 }
 
-// randomValue returns nil for an unknown type. Most values are ordinary, because one odd number or time leaves the
-// whole event to encoding/json.
+// randomValue returns nil for an unknown type. Most values are ordinary, because a single unusual number or time
+// makes the whole event fall back to encoding/json.
 func randomValue(r *rand.Rand, of reflect.Type) any {
 	switch kind := of.Kind(); {
 	case kind == reflect.String:
