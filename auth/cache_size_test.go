@@ -30,10 +30,10 @@ func TestCache_IsBoundedInBytes(t *testing.T) {
 		principal                  Principal
 		added, times, fewest, most int
 	}{
-		"ordinary credentials":    {principal: ordinary, added: 100_000, times: 1, fewest: 100_000, most: 100_000},
-		"large ones":              {principal: large, added: 10_000, times: 1, fewest: 1000, most: cacheBytes / (12 << 10)},
-		"large ones, added again": {principal: large, added: 1000, times: 10, fewest: 1000, most: 1000},
-		"expired ones":            {principal: Principal{ExpiresAt: time.Unix(1, 0)}, added: 1000, times: 1, fewest: 0, most: 1},
+		"ordinary credentials":               {principal: ordinary, added: 100_000, times: 1, fewest: 100_000, most: 100_000},
+		"large credentials":                  {principal: large, added: 10_000, times: 1, fewest: 1000, most: cacheBytes / (12 << 10)},
+		"large credentials added repeatedly": {principal: large, added: 1000, times: 10, fewest: 1000, most: 1000},
+		"expired credentials":                {principal: Principal{ExpiresAt: time.Unix(1, 0)}, added: 1000, times: 1, fewest: 0, most: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := emptyCache(t)
@@ -49,17 +49,17 @@ func TestCache_IsBoundedInBytes(t *testing.T) {
 				}
 			}
 			if kept < test.fewest || kept > test.most {
-				t.Errorf("the cache keeps %d of %d, want %d to %d", kept, test.added, test.fewest, test.most)
+				t.Errorf("the cache kept %d of %d entries, want %d to %d", kept, test.added, test.fewest, test.most)
 			}
 		})
 	}
 }
 
-func TestCache_KeepsNoUnsignedToken(t *testing.T) {
+func TestCache_DoesNotStoreUnsignedTokens(t *testing.T) {
 	c := emptyCache(t)
 	token := []byte(strings.Repeat("a", 64))
 	p, err := c.Verify(token)
 	if _, isKept := c.entries.Get(sha256.Sum256(token)); isKept || p.Kind != Platform {
-		t.Errorf("an opaque token has the kind %q (%v), and cached is %t; want a platform token that isn't cached", p.Kind, err, isKept)
+		t.Errorf("verifying an opaque token: got kind %q, error %v, cached=%t; want a platform token that isn't cached", p.Kind, err, isKept)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// newCache returns a cache and its verifier, which accept the secret and use
-// the current time.
+// newCache returns a cache and its verifier, which accept the test secret and
+// use the current time.
 func newCache(tb testing.TB) (*auth.Cache, *auth.Verifier) {
 	tb.Helper()
 	v := newVerifier(tb, func(c *auth.Config) { c.Now = nil })
@@ -25,13 +25,13 @@ func mintForAnHour() string {
 	}))
 }
 
-func TestCache_ReturnsWhatTheVerifierDoes(t *testing.T) {
+func TestCache_ReturnsSamePrincipalAsVerifier(t *testing.T) {
 	c, v := newCache(t)
 	credential := mintForAnHour()
 	want := accepted(t, v, credential)
 	for range 2 {
 		if got, err := c.Verify([]byte(credential)); err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("got %+v, %v, want %+v", got, err, want)
+			t.Errorf("Verify through the cache: got %+v, %v; want %+v", got, err, want)
 		}
 	}
 }
@@ -46,7 +46,7 @@ func TestCache_ExpiresWithTheCredential(t *testing.T) {
 		}{{0, true}, {time.Hour - time.Nanosecond, true}, {time.Nanosecond, false}, {time.Hour, false}} {
 			time.Sleep(step.pass)
 			if _, err := c.Verify([]byte(credential)); (err == nil) != step.ok {
-				t.Errorf("after another %v: %v", step.pass, err)
+				t.Errorf("Verify after another %v: got error %v, want accepted=%t", step.pass, err, step.ok)
 			}
 		}
 	})
@@ -60,28 +60,28 @@ func TestCache_ComparesTheWholeCredential(t *testing.T) {
 	}
 	for _, other := range []string{credential + " ", " " + credential, "ak-" + credential[3:], credential[:len(credential)-2] + "AA"} {
 		if p, err := c.Verify([]byte(other)); err == nil {
-			t.Errorf("a changed credential is accepted: %+v", p)
+			t.Errorf("an altered credential was accepted as %+v, want a refusal", p)
 		}
 	}
 }
 
-func TestCache_DropsResultsOfReplacedKeys(t *testing.T) {
+func TestCache_DropsResultsWhenKeysChange(t *testing.T) {
 	c, v := newCache(t)
 	credential := mintForAnHour()
 	followed := c.Follow([]byte(credential))
 	for _, step := range []struct {
 		secrets [][]byte
 		ok      bool
-	}{{[][]byte{secret}, true}, {[][]byte{foreign, secret}, true}, {[][]byte{foreign}, false}, {[][]byte{secret}, true}} {
+	}{{[][]byte{secret}, true}, {[][]byte{otherSecret, secret}, true}, {[][]byte{otherSecret}, false}, {[][]byte{secret}, true}} {
 		if err := v.SetKeys(step.secrets, nil); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := followed(); (err == nil) != step.ok {
-			t.Errorf("followed, with the secrets %s: %v", step.secrets, err)
+			t.Errorf("Follow with secrets %s: got error %v, want accepted=%t", step.secrets, err, step.ok)
 		}
 		for range 2 {
 			if _, err := c.Verify([]byte(credential)); (err == nil) != step.ok {
-				t.Errorf("with the secrets %s: %v", step.secrets, err)
+				t.Errorf("Verify with secrets %s: got error %v, want accepted=%t", step.secrets, err, step.ok)
 			}
 		}
 	}

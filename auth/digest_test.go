@@ -26,17 +26,17 @@ func TestKeysDigest_CoversConfiguredKeysInAnyOrder(t *testing.T) {
 
 	rsaPEM := publicPEM(publicKey("RS256"))
 	ecPEM := publicPEM(publicKey("ES256"))
-	otherKey := ed25519.NewKeyFromSeed(foreign).Public()
+	otherKey := ed25519.NewKeyFromSeed(otherSecret).Public()
 
 	for name, c := range map[string]struct {
 		one, other func(*auth.Config)
 		wantSame   bool
 	}{
-		"order of secrets":          {withSecrets(secret, foreign), withSecrets(foreign, secret, secret), true},
+		"order of secrets":          {withSecrets(secret, otherSecret), withSecrets(otherSecret, secret, secret), true},
 		"order of a key set":        {withSet(setOf(t, "RS256", "EdDSA")), withSet(setOf(t, "EdDSA", "RS256")), true},
 		"order of an issuer's file": {withIssuer(rsaPEM + ecPEM), withIssuer(ecPEM + rsaPEM), true},
 
-		"replaced secret":          {withSecrets(secret), withSecrets(foreign), false},
+		"replaced secret":          {withSecrets(secret), withSecrets(otherSecret), false},
 		"removed key":              {withSet(setOf(t, "RS256", "EdDSA")), withSet(setOf(t, "RS256")), false},
 		"replaced key":             {withKey(publicKey("EdDSA"), "a"), withKey(otherKey, "a"), false},
 		"renamed key":              {withKey(otherKey, "a"), withKey(otherKey, "b"), false},
@@ -45,12 +45,12 @@ func TestKeysDigest_CoversConfiguredKeysInAnyOrder(t *testing.T) {
 		one := newVerifier(t, c.one).KeysDigest()
 		other := newVerifier(t, c.other).KeysDigest()
 		if (one == other) != c.wantSame {
-			t.Errorf("%s: got the digests %s and %s; should they be equal: %t", name, one, other, c.wantSame)
+			t.Errorf("%s: got digests %s and %s, want equal=%t", name, one, other, c.wantSame)
 		}
 	}
 }
 
-func TestKeysDigest_IsThatOfOtherReleasesAndIgnoresURLs(t *testing.T) {
+func TestKeysDigest_IsStableAcrossReleasesAndIgnoresURLKeys(t *testing.T) {
 	set := setOf(t, "EdDSA")
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(set) }))
 	defer server.Close()
@@ -65,7 +65,7 @@ func TestKeysDigest_IsThatOfOtherReleasesAndIgnoresURLs(t *testing.T) {
 	if err := issuers.Set([]auth.Issuer{entry}); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, "both key sets", func() bool { return own.Status().Keys+issuers.Status()[login].Keys == 2 })
+	testkit.Eventually(t, "both key sets are loaded", func() bool { return own.Status().Keys+issuers.Status()[login].Keys == 2 })
 
 	const want = "0d1d92e95130"
 	if got := must(auth.NewVerifier(auth.Config{Secrets: [][]byte{secret}, KeyURL: own, Issuers: issuers})).KeysDigest(); got != want {

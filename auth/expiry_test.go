@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// expiredOwner returns the owner that an error names, or nil.
+// expiredOwner returns the owner of the expired credential that err reports, or nil.
 func expiredOwner(err error) *auth.Principal {
 	if refusal, ok := errors.AsType[*auth.Refusal](err); ok {
 		return refusal.Expired
@@ -20,7 +20,7 @@ func expiredOwner(err error) *auth.Principal {
 	return nil
 }
 
-func TestExpiry_NamesOnlyAnOtherwiseValidCredential(t *testing.T) {
+func TestExpiry_ReportsOwnerOnlyIfCredentialIsOtherwiseValid(t *testing.T) {
 	v := newVerifier(t, func(c *auth.Config) { c.Audience = "api" })
 	past := fmt.Sprintf(`"jti":"k","exp":%d`, now.Unix()-1)
 	payload := serviceWith(past, `"aud":"api"`)
@@ -28,36 +28,36 @@ func TestExpiry_NamesOnlyAnOtherwiseValidCredential(t *testing.T) {
 	refused(t, v, hs256(t, payload), "expired")
 	_, err := v.Verify(hs256(t, payload))
 	if owner := expiredOwner(err); owner == nil || owner.KeyID != "k" || owner.Project != project {
-		t.Errorf("an expired key is named as %+v, want its id and project", owner)
+		t.Errorf("an expired key: got owner %+v, want its key ID and project", owner)
 	}
 
 	for name, credential := range map[string]string{
-		"another secret":   sign(t, jwt.SigningMethodHS256, foreign, hs256Header, payload),
+		"another secret":   sign(t, jwt.SigningMethodHS256, otherSecret, hs256Header, payload),
 		"another audience": hs256(t, serviceWith(past, `"aud":"other"`)),
 		"an unknown role":  hs256(t, claimsOf("root", past, `"aud":"api"`)),
 	} {
 		if _, err := v.Verify(credential); err == nil || expiredOwner(err) != nil {
-			t.Errorf("an expired key with %s: got %v, naming %+v, want a refusal that names nobody", name, err, expiredOwner(err))
+			t.Errorf("an expired key with %s: got %v with owner %+v, want a refusal with no owner", name, err, expiredOwner(err))
 		}
 	}
 }
 
-func TestExpiry_NamesAnIssuersTokenOnlyIfARuleAdmitsIt(t *testing.T) {
+func TestExpiry_ReportsOwnerOfIssuerTokenOnlyIfRuleMatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v, _ := (&issuer{handler: provider(login, setOf(t, "EdDSA"))}).trust(t, issuersIn("{audience: api, subjects: [u], project: PROJECT}")...)
 		accepted(t, v, issuedWith(t, `"aud":"api","sub":"u"`)) // waits for the key set
 
-		for subject, isNamed := range map[string]bool{"u": true, "other": false} {
+		for subject, wantOwner := range map[string]bool{"u": true, "other": false} {
 			token := signers()["EdDSA"].sign(t, "key-EdDSA", fmt.Sprintf(`{"iss":%q,"aud":"api","sub":%q,"exp":1}`, login, subject))
 			refused(t, v, token, "expired")
-			if _, err := v.Verify(token); (expiredOwner(err) != nil) != isNamed {
-				t.Errorf("the expired token of %s is named as %+v; should it be named? %v", subject, expiredOwner(err), isNamed)
+			if _, err := v.Verify(token); (expiredOwner(err) != nil) != wantOwner {
+				t.Errorf("expired token for subject %s: got owner %+v, want an owner: %v", subject, expiredOwner(err), wantOwner)
 			}
 		}
 	})
 }
 
-func TestFollow_VerifiesAnExpiredCredentialOnlyAfterAChangeOfKeys(t *testing.T) {
+func TestFollow_RechecksExpiredCredentialOnlyWhenKeysChange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, v := newCache(t)
 		followed := c.Follow([]byte(mintForAnHour()))
@@ -72,11 +72,11 @@ func TestFollow_VerifiesAnExpiredCredentialOnlyAfterAChangeOfKeys(t *testing.T) 
 			t.Errorf("after the expiry: got %#v and %#v, want the same refusal, with an owner", first, second)
 		}
 
-		if err := v.SetKeys([][]byte{foreign}, nil); err != nil {
+		if err := v.SetKeys([][]byte{otherSecret}, nil); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := followed(); err == nil || expiredOwner(err) != nil {
-			t.Errorf("after a new secret: got %#v, want a refusal that names nobody", err)
+			t.Errorf("after a new secret: got %#v, want a refusal with no owner", err)
 		}
 	})
 }

@@ -5,15 +5,15 @@ import (
 	"net/http"
 )
 
-// OpenKeyURLVia is OpenKeyURL with another transport: synctest can't advance its
-// clock while a request is on a real network.
+// OpenKeyURLVia is like OpenKeyURL but uses the given transport, because synctest
+// can't advance its clock during real network I/O.
 func OpenKeyURLVia(transport http.RoundTripper, address string, log *slog.Logger) (*KeyURL, error) {
 	client := newKeyClient()
 	client.Transport = transport
 	return openKeyURL(address, client, log)
 }
 
-// NewIssuersVia is NewIssuers with another transport.
+// NewIssuersVia is like NewIssuers but uses the given transport.
 func NewIssuersVia(transport http.RoundTripper, log *slog.Logger) *Issuers {
 	issuers := NewIssuers(log)
 	issuers.client.Transport = transport

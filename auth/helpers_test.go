@@ -24,10 +24,10 @@ import (
 )
 
 var (
-	now     = time.Date(2026, 7, 20, 14, 0, 0, 0, time.UTC)
-	project = uuid.MustParse("6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11")
-	secret  = []byte(strings.Repeat("s", auth.MinSecretBytes))
-	foreign = []byte(strings.Repeat("f", auth.MinSecretBytes))
+	now         = time.Date(2026, 7, 20, 14, 0, 0, 0, time.UTC)
+	project     = uuid.MustParse("6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11")
+	secret      = []byte(strings.Repeat("s", auth.MinSecretBytes))
+	otherSecret = []byte(strings.Repeat("f", auth.MinSecretBytes))
 )
 
 const (
@@ -35,13 +35,13 @@ const (
 	noneHeader  = `{"alg":"none"}`
 )
 
-// claimsOf returns a payload with this role, the project, and other claims.
+// claimsOf returns a payload with the given role, the test project and any extra claims.
 func claimsOf(role string, others ...string) string {
 	members := append([]string{fmt.Sprintf(`"role":%q,"project_id":%q`, role, project)}, others...)
 	return "{" + strings.Join(members, ",") + "}"
 }
 
-// serviceWith returns a service-role key's payload with other claims.
+// serviceWith returns a service-role key's payload with any extra claims.
 func serviceWith(others ...string) string { return claimsOf("service_role", others...) }
 
 // sign builds a token from exactly this header and payload, valid or not.
@@ -63,8 +63,8 @@ func hs256(tb testing.TB, payload string) string {
 
 func encode(text string) string { return base64.RawURLEncoding.EncodeToString([]byte(text)) }
 
-// newVerifier returns a verifier with the secret and a stopped clock, unless
-// adjust changes that.
+// newVerifier returns a verifier with the test secret and a fixed clock. The
+// adjust functions can override either.
 func newVerifier(tb testing.TB, adjust ...func(*auth.Config)) *auth.Verifier {
 	tb.Helper()
 	cfg := auth.Config{Secrets: [][]byte{secret}, Now: func() time.Time { return now }}
@@ -83,7 +83,7 @@ func accepted(tb testing.TB, v *auth.Verifier, credential string) auth.Principal
 	tb.Helper()
 	p, err := v.Verify(credential)
 	if err != nil {
-		tb.Fatalf("refused: %v", err)
+		tb.Fatalf("Verify refused the credential: %v; want it accepted", err)
 	}
 	return p
 }
@@ -106,12 +106,12 @@ func refused(tb testing.TB, v *auth.Verifier, credential, words string) {
 	if err.Error() != refusal.Reason {
 		tb.Errorf("the error reads %q, want the reason %q", err, refusal.Reason)
 	}
-	quotesNothing(tb, refusal.Reason, credential)
+	expectNoCredentialLeak(tb, refusal.Reason, credential)
 }
 
-// quotesNothing checks that text contains no segment of a credential. Segments
-// as short as a word are ignored.
-func quotesNothing(tb testing.TB, text, credential string) {
+// expectNoCredentialLeak checks that text contains no segment of a credential. It ignores
+// segments that are short enough to be ordinary words.
+func expectNoCredentialLeak(tb testing.TB, text, credential string) {
 	tb.Helper()
 	const longestWord = 16
 	for segment := range strings.SplitSeq(credential, ".") {
@@ -187,10 +187,10 @@ func jwks(tb testing.TB, keys ...jwkset.JWKMarshal) []byte {
 // withSet adds a key set to the verifier's configuration.
 func withSet(set []byte) func(*auth.Config) { return func(c *auth.Config) { c.JWKS = set } }
 
-// signersSet returns the key set of all signers.
+// signersSet returns a key set with every signer's key.
 func signersSet(tb testing.TB) []byte { return setOf(tb, "HS256", "RS256", "ES256", "EdDSA") }
 
-// setOf returns a key set for these algorithms, with the ids key-ALG.
+// setOf returns a key set for these algorithms, with key IDs of the form key-ALG.
 func setOf(tb testing.TB, algs ...string) []byte {
 	tb.Helper()
 	keys := make([]jwkset.JWKMarshal, 0, len(algs))

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// rotation is a verifier whose key set at a URL has the key "old".
+// rotation is a fixture whose verifier fetches its keys from a URL. The key set starts with one key, "old".
 type rotation struct {
 	*issuer
 	t       *testing.T
@@ -19,7 +19,7 @@ type rotation struct {
 	refresh func()
 }
 
-// rotate runs a test for the gateway's own key set, and for that of an issuer.
+// rotate runs a test twice: with the gateway's own key set and with an issuer's.
 func rotate(t *testing.T, test func(*rotation)) {
 	t.Helper()
 	for _, source := range []string{"own", "issuer"} {
@@ -45,14 +45,15 @@ func rotate(t *testing.T, test func(*rotation)) {
 	}
 }
 
-// serve publishes the signer's key under these ids. A fetch takes the set at its start, and then takes time.
-func (r *rotation) serve(takes time.Duration, ids ...string) {
+// serve publishes the signer's key under the given IDs. Each fetch returns the set that was published when the
+// fetch began, after the given delay.
+func (r *rotation) serve(delay time.Duration, ids ...string) {
 	set := jwks(r.t, jwk(r.t, publicKey("EdDSA"), ids[0]))
 	if len(ids) > 1 {
 		set = jwks(r.t, jwk(r.t, publicKey("EdDSA"), ids[0]), jwk(r.t, publicKey("EdDSA"), ids[1]))
 	}
 	r.respond(func(w http.ResponseWriter, _ *http.Request) {
-		time.Sleep(takes)
+		time.Sleep(delay)
 		_, _ = w.Write(set)
 	})
 }
@@ -87,7 +88,7 @@ func (r *rotation) expectToken(token, want string) (retryAfter time.Duration) {
 		got = fmt.Sprintf("%+v", *refusal)
 	}
 	if got != want {
-		r.t.Errorf("%s (%v), want %s", got, err, want)
+		r.t.Errorf("Verify: got outcome %q (error: %v), want %q", got, err, want)
 	}
 	if refused {
 		return refusal.RetryAfter
@@ -100,7 +101,7 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
-func TestRotation_SlowFetchIsNoRefusal(t *testing.T) {
+func TestRotation_SlowFetchAsksClientToRetry(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		r.serve(1500*time.Millisecond, "new")
 		r.expect("new", inAnHour, retry)
@@ -110,7 +111,7 @@ func TestRotation_SlowFetchIsNoRefusal(t *testing.T) {
 	})
 }
 
-func TestRotation_ExpiredTokensStartNoFetch(t *testing.T) {
+func TestRotation_ExpiredTokensDoNotTriggerFetch(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		r.expect("older", hasExpired, final)
 		r.expectToken(r.token(signer{method: signers()["EdDSA"].method, private: fuzzEdKey}, "old", hasExpired), final)
@@ -120,7 +121,7 @@ func TestRotation_ExpiredTokensStartNoFetch(t *testing.T) {
 	})
 }
 
-func TestRotation_EarlyFetchIsPostponed(t *testing.T) {
+func TestRotation_FetchIsDelayedUntilCooldownEnds(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		r.expect("made-up", inAnHour, final)
 		r.serve(0, "new")
@@ -128,7 +129,7 @@ func TestRotation_EarlyFetchIsPostponed(t *testing.T) {
 		r.expect("made-up", inAnHour, final)
 		r.expect("other", inAnHour, retry)
 		if after := r.expect("new", inAnHour, retry); after != 7*time.Second {
-			t.Errorf("retry after %v, want 7s", after)
+			t.Errorf("token with the new key: got RetryAfter %v, want 7s", after)
 		}
 		pass(7*time.Second - time.Nanosecond)
 		r.expectFetches(r.t, 2)
@@ -141,20 +142,20 @@ func TestRotation_EarlyFetchIsPostponed(t *testing.T) {
 	})
 }
 
-func TestRotation_OlderFetchProvesNothing(t *testing.T) {
+func TestRotation_RefetchesIfInFlightFetchLacksKey(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		r.serve(500*time.Millisecond, "old")
 		r.refresh()
 		synctest.Wait()
 		r.serve(100*time.Millisecond, "old", "new")
 		r.expect("new", inAnHour, retry)
-		pass(100 * time.Millisecond) // the refresh doesn't count as a fetch for a token
+		pass(100 * time.Millisecond) // Refresh doesn't start the cooldown on fetches triggered by tokens
 		r.expectFetches(r.t, 3)
 		r.expect("new", inAnHour, admitted)
 	})
 }
 
-func TestRotation_OlderFetchCanBringTheKey(t *testing.T) {
+func TestRotation_UsesKeyFromInFlightFetch(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		r.serve(500*time.Millisecond, "new")
 		r.refresh()
@@ -163,16 +164,16 @@ func TestRotation_OlderFetchCanBringTheKey(t *testing.T) {
 	})
 }
 
-func TestRotation_ExpiredTokenOfAKnownKeyNamesItsOwner(t *testing.T) {
+func TestRotation_ReportsOwnerOfExpiredTokenWithKnownKey(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		_, err := r.v.Verify(r.token(signers()["EdDSA"], "old", hasExpired))
 		if refusal, _ := errors.AsType[*auth.Refusal](err); refusal == nil || refusal.Expired == nil {
-			r.t.Errorf("got %#v, want a refusal with the token's owner", err)
+			r.t.Errorf("verifying an expired token: got %#v, want a refusal with the token's owner", err)
 		}
 	})
 }
 
-func TestRotation_FailedFetchProvesNothing(t *testing.T) {
+func TestRotation_FailedFetchAsksClientToRetry(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		r.respond(unavailable)
 		r.expect("new", inAnHour, retry)
@@ -196,7 +197,7 @@ func TestRotation_ReusedKeyID(t *testing.T) {
 	})
 }
 
-func TestRotation_FloodIsBounded(t *testing.T) {
+func TestRotation_LimitsFetchesDuringFloodOfUnknownKeyIDs(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		r.serve(0, "new")
 		r.expect("made-up", inAnHour, final)
@@ -206,7 +207,7 @@ func TestRotation_FloodIsBounded(t *testing.T) {
 			pass(10 * time.Millisecond)
 		}
 		r.expectFetches(r.t, 4)
-		r.expect("made-up", inAnHour, retry) // forgotten
-		r.expect("old", inAnHour, final)     // withdrawn: otherwise a flood would keep its streams open
+		r.expect("made-up", inAnHour, retry) // the verifier no longer remembers that this ID is unknown
+		r.expect("old", inAnHour, final)     // a withdrawn key is refused for good, or a flood would keep its streams open
 	})
 }

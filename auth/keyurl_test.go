@@ -26,7 +26,7 @@ type issuer struct {
 	mu      sync.Mutex
 	handler http.HandlerFunc
 	fetches []time.Time
-	log     testkit.Log // of the gateway
+	log     testkit.Log // the gateway's log
 }
 
 func (i *issuer) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -45,7 +45,7 @@ func (i *issuer) respond(handler http.HandlerFunc) {
 	i.handler = handler
 }
 
-// publish the public keys for these algorithms, with the ids key-ALG.
+// publish serves the public keys for these algorithms, with key IDs of the form key-ALG.
 func (i *issuer) publish(t testing.TB, algs ...string) { i.respond(text(setOf(t, algs...))) }
 
 // expectFetches checks how many fetches have started.
@@ -54,7 +54,7 @@ func (i *issuer) expectFetches(t testing.TB, want int) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if len(i.fetches) != want {
-		t.Errorf("%d fetches, want %d", len(i.fetches), want)
+		t.Errorf("the key server got %d fetches, want %d", len(i.fetches), want)
 	}
 }
 
@@ -62,14 +62,14 @@ func text(content []byte) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(content) }
 }
 
-// hang is a server that never responds.
+// hang is a handler that never responds.
 func hang(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 
 func unavailable(w http.ResponseWriter, _ *http.Request) {
 	w.WriteHeader(http.StatusServiceUnavailable)
 }
 
-// open a KeyURL whose URL contains a token, which log and status must not show.
+// open returns a KeyURL whose URL contains a token. Cleanup checks that the token isn't in the log or the status.
 func (i *issuer) open(t *testing.T) *auth.KeyURL {
 	t.Helper()
 	log := &i.log
@@ -82,7 +82,7 @@ func (i *issuer) open(t *testing.T) *auth.KeyURL {
 			t.Error(err)
 		}
 		if shown := log.String() + fmt.Sprintf("%+v", k.Status()); strings.Contains(shown, hidden) {
-			t.Errorf("log or status show the URL: %s", shown)
+			t.Errorf("the log or the status leaks the URL's token: %s", shown)
 		}
 	})
 	return k
@@ -96,7 +96,7 @@ func withURL(k *auth.KeyURL) func(*auth.Config) {
 	return func(c *auth.Config) { c.KeyURL = k }
 }
 
-// newURLCache has no keys but those of the URL.
+// newURLCache returns a cache whose only keys come from k.
 func newURLCache(t testing.TB, k *auth.KeyURL) *auth.Cache {
 	t.Helper()
 	v := newVerifier(t, withURL(k), func(c *auth.Config) { c.Secrets = nil })
@@ -115,7 +115,7 @@ var tokens sync.Map
 func expectAccepted(t *testing.T, c *auth.Cache, alg string, want bool) {
 	t.Helper()
 	if _, err := c.Verify([]byte(tokenOf(t, alg))); (err == nil) != want {
-		t.Errorf("%s token: %v, want accepted: %v", alg, err, want)
+		t.Errorf("verifying the %s token: got error %v, want accepted=%v", alg, err, want)
 	}
 }
 
@@ -132,10 +132,10 @@ func TestKeyURL_LoadsKeysAtStart(t *testing.T) {
 		want := auth.KeyURLStatus{Host: "issuer.example", Keys: 3, Fetches: 1, LoadedAt: started, LastAttemptAt: started, LastSuccessAt: started}
 		got := k.Status()
 		if len(got.Version) != 12 {
-			t.Errorf("version %q", got.Version)
+			t.Errorf("got key set version %q, want 12 characters", got.Version)
 		}
 		if got.Version = ""; got != want {
-			t.Errorf("got  %+v\nwant %+v", got, want)
+			t.Errorf("status after the first fetch:\ngot  %+v\nwant %+v", got, want)
 		}
 	})
 }
@@ -161,12 +161,12 @@ func TestKeyURL_RefreshesEvery15Minutes(t *testing.T) {
 		synctest.Wait()
 		after := k.Status()
 		if after.Reloads != 1 || after.LoadedAt != before.LoadedAt || !after.LastSuccessAt.After(before.LastSuccessAt) {
-			t.Errorf("the same set again: %+v, before %+v", after, before)
+			t.Errorf("after refetching an unchanged set: got status %+v (was %+v), want a later LastSuccessAt but no new reload", after, before)
 		}
 	})
 }
 
-func TestKeyURL_FetchesOnlyForKeysItCanHave(t *testing.T) {
+func TestKeyURL_SkipsFetchIfNoPublishedKeyCouldMatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i := &issuer{}
 		i.publish(t, "ES256")
@@ -181,7 +181,7 @@ func TestKeyURL_FetchesOnlyForKeysItCanHave(t *testing.T) {
 	})
 }
 
-func TestKeyURL_SharesTheFetchInFlight(t *testing.T) {
+func TestKeyURL_CallersShareInFlightFetch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i := &issuer{}
 		i.publish(t, "ES256")
@@ -198,13 +198,13 @@ func TestKeyURL_SharesTheFetchInFlight(t *testing.T) {
 				time.Sleep(time.Duration(n) * time.Millisecond)
 				expectAccepted(t, c, "EdDSA", true)
 				if waited := time.Since(start); waited != 900*time.Millisecond {
-					t.Errorf("caller %d has its result after %v", n, waited)
+					t.Errorf("caller %d got its result after %v, want 900ms", n, waited)
 				}
 			})
 			callers.Go(func() {
 				expectAccepted(t, c, "ES256", true)
 				if waited := time.Since(start); waited != 0 {
-					t.Errorf("a known key waited %v", waited)
+					t.Errorf("a token with a known key waited %v, want no wait", waited)
 				}
 			})
 		}
@@ -221,7 +221,7 @@ func TestKeyURL_WaitsOneSecondAtMost(t *testing.T) {
 		expectElapsed := func(want time.Duration) {
 			t.Helper()
 			if got := time.Since(start); got != want {
-				t.Errorf("%v after the start, want %v", got, want)
+				t.Errorf("%v has elapsed, want %v", got, want)
 			}
 		}
 		k := i.open(t)
@@ -232,7 +232,7 @@ func TestKeyURL_WaitsOneSecondAtMost(t *testing.T) {
 		time.Sleep(9 * time.Second)
 		synctest.Wait()
 		if got := k.Status().LastError; got != "timed out" {
-			t.Errorf("last error %q", got)
+			t.Errorf("after a hung fetch: got LastError %q, want a timeout", got)
 		}
 		expectAccepted(t, c, "ES256", false) // starts another fetch
 		expectElapsed(11 * time.Second)
@@ -255,10 +255,10 @@ func TestKeyURL_RetriesFailuresWithBackoff(t *testing.T) {
 			seconds = append(seconds, int(at.Sub(start)/time.Second))
 		}
 		if want := []int{0, 1, 3, 7, 15, 31, 63, 123, 183, 243, 243 + 15*60}; !slices.Equal(seconds, want) {
-			t.Errorf("fetches after %v seconds, want %v", seconds, want)
+			t.Errorf("fetches started at %v seconds, want %v", seconds, want)
 		}
 		if s := k.Status(); s.Failures != 9 || s.LastError != "" || s.Keys != 1 || s.Reloads != 0 {
-			t.Errorf("status %+v", s)
+			t.Errorf("after recovery: got status %+v, want 9 failures, 1 key, no reloads and no error", s)
 		}
 	})
 }
@@ -278,7 +278,7 @@ func TestKeyURL_KeepsTheLastGoodSet(t *testing.T) {
 		s := k.Status()
 		if s.Failures < 2 || !strings.Contains(s.LastError, "status 503") || s.LastSuccessAt != before.LastSuccessAt ||
 			s.Version != before.Version || s.Keys != 1 || s.LoadedAt != before.LoadedAt {
-			t.Errorf("status %+v, before %+v", s, before)
+			t.Errorf("after failed fetches: got status %+v (was %+v), want at least 2 failures, a 503 error and the same key set", s, before)
 		}
 		if strings.Count(log.String(), "level=ERROR") != 1 || strings.Count(log.String(), "level=DEBUG") != s.Failures-1 {
 			t.Errorf("want one ERROR, and the repeats at DEBUG: %s", log)
@@ -286,13 +286,13 @@ func TestKeyURL_KeepsTheLastGoodSet(t *testing.T) {
 	})
 }
 
-func TestKeyURL_RefreshFetchesAtOnce(t *testing.T) {
+func TestKeyURL_RefreshFetchesImmediately(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i := &issuer{}
 		i.publish(t, "ES256")
 		k := i.open(t)
 		c := newURLCache(t, k)
-		expectAccepted(t, c, "EdDSA", false) // no token starts a fetch in the next ten seconds
+		expectAccepted(t, c, "EdDSA", false) // after this, no token can trigger a fetch for ten seconds
 		i.publish(t, "EdDSA")
 		k.Refresh()
 		synctest.Wait()
@@ -323,7 +323,7 @@ func TestKeyURL_RefreshDuringAFetchStartsOneMore(t *testing.T) {
 	})
 }
 
-func TestKeyURL_CloseEndsTheFetchAndKeepsTheKeys(t *testing.T) {
+func TestKeyURL_CloseCancelsFetchAndKeepsKeys(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i := &issuer{}
 		i.publish(t, "ES256")
@@ -341,13 +341,13 @@ func TestKeyURL_CloseEndsTheFetchAndKeepsTheKeys(t *testing.T) {
 		expectAccepted(t, c, "RS256", false)
 		synctest.Wait()
 		if waited := time.Since(start); waited != 0 {
-			t.Errorf("waited %v", waited)
+			t.Errorf("Close and Verify took %v, want no wait", waited)
 		}
 		i.expectFetches(t, 2)
 	})
 }
 
-func TestKeyURL_ConfiguredKeysComeFirst(t *testing.T) {
+func TestKeyURL_ConfiguredKeysTakePrecedence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ours, theirs := signers()["EdDSA"], signer{method: signers()["EdDSA"].method, private: fuzzEdKey, public: fuzzEdPublicKey}
 		i := &issuer{}
@@ -355,7 +355,7 @@ func TestKeyURL_ConfiguredKeysComeFirst(t *testing.T) {
 		v := newVerifier(t, withURL(i.open(t)), withSet(jwks(t, jwk(t, ours.public, "same"), jwk(t, ours.public, ""))))
 		accepted(t, v, ours.sign(t, "same", serviceWith()))
 		refused(t, v, theirs.sign(t, "same", serviceWith()), "signature is invalid")
-		i.expectFetches(t, 1) // no published key could replace that one
+		i.expectFetches(t, 1) // no refetch, because a published key can't override a configured one
 		accepted(t, v, theirs.sign(t, "other", serviceWith()))
 		accepted(t, v, ours.sign(t, "", serviceWith())) // keys without an id are all tried
 		accepted(t, v, theirs.sign(t, "", serviceWith()))
@@ -371,7 +371,7 @@ func TestKeyURL_NilHasNoKeys(t *testing.T) {
 	var k *auth.KeyURL
 	k.Refresh()
 	if s := k.Status(); s != (auth.KeyURLStatus{}) {
-		t.Errorf("status %+v", s)
+		t.Errorf("nil KeyURL: got status %+v, want the zero value", s)
 	}
 	if err := k.Close(); err != nil {
 		t.Error(err)
@@ -394,13 +394,13 @@ func TestKeyURL_SkipsUnusableEntries(t *testing.T) {
 			expectAccepted(t, c, "ES256", false)
 			expectAccepted(t, c, "HS256", false)
 			if i.log.Count("WARN", "keys[1]") != 1 {
-				t.Errorf("%s is not logged once: %s", bad, &i.log)
+				t.Errorf("want exactly one warning about the entry %s, got log: %s", bad, &i.log)
 			}
 		})
 	}
 }
 
-func TestKeyURL_IsUnavailableBeforeTheFirstSet(t *testing.T) {
+func TestKeyURL_IsUnavailableUntilFirstKeySetLoads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i := &issuer{handler: unavailable}
 		v := newVerifier(t, withURL(i.open(t)), withSet(jwks(t, jwk(t, publicKey("EdDSA"), ""))))
@@ -417,11 +417,11 @@ func TestKeyURL_IsUnavailableBeforeTheFirstSet(t *testing.T) {
 	})
 }
 
-// expectUnavailable checks that a credential is refused, and whether that is for lack of keys.
+// expectUnavailable checks that a credential is refused, and that the refusal's Unavailable field equals want.
 func expectUnavailable(t *testing.T, v *auth.Verifier, credential string, want bool) {
 	t.Helper()
 	_, err := v.Verify(credential)
 	if refusal, ok := errors.AsType[*auth.Refusal](err); !ok || refusal.Unavailable != want {
-		t.Errorf("got %#v, want a refusal with Unavailable %t", err, want)
+		t.Errorf("Verify: got %#v, want a refusal with Unavailable=%t", err, want)
 	}
 }

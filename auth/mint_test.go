@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-func TestMint_CredentialHasTheGrant(t *testing.T) {
+func TestMint_CredentialMatchesGrant(t *testing.T) {
 	anHour := now.Add(time.Hour)
 	for name, c := range map[string]struct {
 		grant  auth.Grant
@@ -27,7 +27,7 @@ func TestMint_CredentialHasTheGrant(t *testing.T) {
 			auth.Grant{Kind: auth.ServiceRole, Project: project, Permissions: []string{"locks.manage"}, KeyID: "key_1"}, "sk-ey",
 			auth.Principal{Kind: auth.ServiceRole, Project: project, Permissions: []string{"locks.manage"}, KeyID: "key_1"},
 		},
-		"service-role key for nothing": {
+		"service-role key without permissions": {
 			auth.Grant{Kind: auth.ServiceRole, Project: project, Permissions: []string{}}, "sk-ey",
 			auth.Principal{Kind: auth.ServiceRole, Project: project, Permissions: []string{}},
 		},
@@ -57,18 +57,18 @@ func TestMint_CredentialHasTheGrant(t *testing.T) {
 				t.Errorf("%q does not start with %s", credential, c.prefix)
 			}
 			if got := accepted(t, newVerifier(t), credential); !reflect.DeepEqual(got, c.want) {
-				t.Errorf("got  %#v\nwant %#v", got, c.want)
+				t.Errorf("wrong principal:\ngot  %#v\nwant %#v", got, c.want)
 			}
 		})
 	}
 }
 
-func TestMint_WritesExactlyTheseClaims(t *testing.T) {
+func TestMint_WritesExactlyTheExpectedClaims(t *testing.T) {
 	for name, c := range map[string]struct {
 		grant auth.Grant
 		want  string
 	}{
-		"all": {
+		"all claims": {
 			auth.Grant{
 				Kind: auth.ServiceRole, Project: project, Permissions: []string{"a", "b"}, KeyID: "key_1", UserID: "user-7",
 				Issuer: "issuer", Audience: "locks", IssuedAt: now, ExpiresAt: now.Add(time.Hour),
@@ -76,7 +76,7 @@ func TestMint_WritesExactlyTheseClaims(t *testing.T) {
 			`{"role":"service_role","project_id":"6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11","permissions":["a","b"],` +
 				`"jti":"key_1","sub":"user-7","iss":"issuer","aud":["locks"],"exp":1784559600,"iat":1784556000}`,
 		},
-		"fewest":         {auth.Grant{Kind: auth.Platform}, `{"role":"platform"}`},
+		"minimal claims": {auth.Grant{Kind: auth.Platform}, `{"role":"platform"}`},
 		"no permissions": {auth.Grant{Kind: auth.Platform, Permissions: []string{}}, `{"role":"platform","permissions":[]}`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -86,12 +86,12 @@ func TestMint_WritesExactlyTheseClaims(t *testing.T) {
 			}
 			parts := strings.Split(credential, ".")
 			if got := decoded(parts[1]); got != c.want {
-				t.Errorf("got  %s\nwant %s", got, c.want)
+				t.Errorf("wrong claims:\ngot  %s\nwant %s", got, c.want)
 			}
 			var header map[string]any
 			err = json.Unmarshal([]byte(decoded(strings.TrimPrefix(parts[0], "sk-"))), &header)
 			if want := map[string]any{"alg": "HS256", "typ": "JWT"}; err != nil || !reflect.DeepEqual(header, want) {
-				t.Errorf("got the header %v, %v", header, err)
+				t.Errorf("decoding the header: got %v, %v; want %v", header, err, want)
 			}
 		})
 	}
@@ -131,6 +131,6 @@ func TestMint_RejectsInvalidGrants(t *testing.T) {
 		})
 	}
 	if _, err := auth.Mint(secret, good); err != nil {
-		t.Errorf("the unchanged grant: %v", err)
+		t.Errorf("minting the valid grant: got error %v, want none", err)
 	}
 }

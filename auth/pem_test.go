@@ -64,7 +64,7 @@ func TestPEM_VerifiesTokensWithAnyKeyID(t *testing.T) {
 	refused(t, v, signers()["RS256"].sign(t, "any", userOf(login)), "signature")
 }
 
-func TestPEM_InsideAKeySetIsNotRead(t *testing.T) {
+func TestPEM_IsIgnoredInsideKeySet(t *testing.T) {
 	member := `{"pem":` + string(must(json.Marshal(publicPEM(publicKey("RS256"))))) + ","
 	v, _ := new(issuer).trust(t, issuerWithFile(t, strings.Replace(string(setOf(t, "RS256")), "{", member, 1)))
 	refused(t, v, signers()["RS256"].sign(t, "any", userOf(login)), "no key with its key id")
@@ -87,7 +87,7 @@ func TestPEM_RefusesUnsafeAndDamagedFiles(t *testing.T) {
 	}
 }
 
-func TestKeyFile_TellsOtherFormatsFromBrokenJSON(t *testing.T) {
+func TestKeyFile_DistinguishesOtherFormatsFromBrokenJSON(t *testing.T) {
 	const neither = "neither a JSON Web Key Set nor PEM; a public key begins with the line -----BEGIN PUBLIC KEY-----"
 	der := must(x509.MarshalPKIXPublicKey(publicKey("RS256")))
 	key := pemOf("PUBLIC KEY", der)

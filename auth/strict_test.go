@@ -7,7 +7,7 @@ import (
 )
 
 func TestFold_AgreesWithEqualFold(t *testing.T) {
-	const last = 0x1ffff // no character above it has a case
+	const last = 0x1ffff // no higher code point has case variants
 	for r := rune(0); r <= last; r++ {
 		name, next := "x"+string(r), "x"+string(unicode.SimpleFold(r))
 		if fold(name) != fold(next) {
