@@ -1,11 +1,11 @@
-// Package compat checks that programs written for a release still compile, and that every new exported name is
-// a decision. It's a module of its own, so that the gateway doesn't depend on the tools for that.
+// Package compat checks that programs written for a release still compile, and that no name is exported by
+// accident. It's a separate module so that the gateway doesn't depend on the API comparison tools.
 //
-// testdata has the Go API of the last release, which includes that of the earlier ones, and the JavaScript names of each
-// release. testdata/added has the names that no release has yet. To record a release, check it out into another folder,
-// run the following, and remove its names from testdata/added:
+// testdata holds the latest release's Go API, which is a superset of the earlier ones, and each release's JavaScript
+// names. testdata/added lists the names that haven't been released yet. To record a release, check it out into another
+// directory, run the following, and remove its names from testdata/added:
 //
-//	go test -run TestReleases -record=NAME -source=FOLDER
+//	go test -run TestReleases -record=NAME -source=DIR
 package compat
 
 import (
@@ -44,7 +44,7 @@ func TestReleases_KeepTheirAPI(t *testing.T) {
 		}
 	}
 
-	// A snapshot may replace the last one only if it has kept all of that API.
+	// Replace the previous snapshot only if the new API is fully compatible with it.
 	if *record != "" && !t.Failed() {
 		for _, file := range files {
 			must(t, os.Remove(file))
@@ -53,7 +53,7 @@ func TestReleases_KeepTheirAPI(t *testing.T) {
 	}
 }
 
-// releases returns the files of one kind that describe releases.
+// releases returns the release snapshots in testdata that have the given suffix.
 func releases(t *testing.T, suffix string) []string {
 	t.Helper()
 	files, _ := filepath.Glob("testdata/*" + suffix)
@@ -89,7 +89,7 @@ func load(t *testing.T, mode packages.LoadMode, patterns ...string) []*packages.
 	return loaded
 }
 
-// buildFlags returns -race if the tests have it. Then they have already compiled every package.
+// buildFlags returns -race if the tests were built with it, so that loading reuses the packages they already compiled.
 func buildFlags() []string {
 	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
 		return []string{"-race"}
@@ -97,7 +97,7 @@ func buildFlags() []string {
 	return nil
 }
 
-// loadRelease reads an archive with the export data of each package, named by its import path.
+// loadRelease reads an archive that holds each package's export data under its import path.
 func loadRelease(t *testing.T, file string) *apidiff.Module {
 	t.Helper()
 	archive, err := zip.OpenReader(file)
@@ -121,7 +121,7 @@ func save(t *testing.T, file string, api *apidiff.Module) {
 	for _, p := range api.Packages {
 		entry, err := archive.Create(p.Path())
 		must(t, err)
-		must(t, gcexportdata.Write(entry, nil, p)) // without positions, which contain the paths of this machine
+		must(t, gcexportdata.Write(entry, nil, p)) // omit positions, which contain local file paths
 	}
 	must(t, archive.Close())
 	must(t, os.WriteFile(file, data.Bytes(), 0o600))
@@ -134,7 +134,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// readLines returns nothing if the file doesn't exist.
+// readLines returns the non-empty lines of a file, or none if it doesn't exist.
 func readLines(t *testing.T, file string) []string {
 	t.Helper()
 	text, err := os.ReadFile(file)

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/mod/sumdb/dirhash"
 )
 
-// A checkout builds with the client in clients/go, but go install gets the version in go.mod.
+// A checkout builds with the client in clients/go, but go install uses the version that go.mod requires.
 func TestGoInstall_GetsTheCurrentClient(t *testing.T) {
 	const client = module + "/clients/go"
 	file, err := modfile.Parse("go.mod", readFile(t, "../go.mod"), nil)

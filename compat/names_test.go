@@ -18,7 +18,7 @@ const (
 	javaScriptList   = "clients-js"
 )
 
-// names has the exported names of each package, by the name of its list in testdata/added.
+// names holds each package's exported names, keyed by the name of the package's list in testdata/added.
 type names map[string][]string
 
 func TestReleases_KeepTheirJavaScriptNames(t *testing.T) {
@@ -34,7 +34,7 @@ func TestReleases_KeepTheirJavaScriptNames(t *testing.T) {
 	}
 }
 
-// Whatever is exported has to be kept, so no name should be exported by accident.
+// An exported name can't be removed once it's released, so none should be exported by accident.
 func TestNewNames_AreListed(t *testing.T) {
 	added := goNames(loadSource(t))
 	added[javaScriptList] = javaScriptNames(t)
@@ -98,7 +98,7 @@ func goNames(api *apidiff.Module) names {
 	return all
 }
 
-// listOf returns, for example, configs-policy. The root package has the list gateway.
+// listOf returns the name of a package's list, such as "configs-policy". The root package's list is "gateway".
 func listOf(p *types.Package) string {
 	if p.Path() == module {
 		return p.Name()
@@ -106,7 +106,7 @@ func listOf(p *types.Package) string {
 	return strings.ReplaceAll(strings.TrimPrefix(p.Path(), module+"/"), "/", "-")
 }
 
-// fields includes those of embedded types that have no exported name of their own.
+// fields returns the exported fields of t, including those promoted from unexported embedded types.
 func fields(t types.Type) (found []string) {
 	if pointer, ok := t.(*types.Pointer); ok {
 		t = pointer.Elem()
@@ -142,7 +142,8 @@ var (
 	member      = regexp.MustCompile(`^  (?:readonly |static |get )*(\w+|\[[\w.]+\])\??[(<:]`)
 )
 
-// javaScriptNames returns what the client declares. Its own tests check the types, and that the code has these names.
+// javaScriptNames returns the names declared in the JavaScript client's index.d.ts. The client's own tests check the
+// types and verify that the code defines these names.
 func javaScriptNames(t *testing.T) (found []string) {
 	t.Helper()
 	var owner string
