@@ -19,7 +19,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("time.Sleep")) // fasthttp's clock, and its cleaner, which ends late
+	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("time.Sleep")) // fasthttp's clock goroutine, and its cleaner, which exits late
 }
 
 func TestStart_GivesEachTestItsOwnLocks(t *testing.T) {
@@ -36,7 +36,7 @@ func TestStart_GivesEachTestItsOwnLocks(t *testing.T) {
 			}
 		})
 		if _, err := client.Acquire(t.Context(), "report", locks.Wait(0)); err == nil {
-			t.Error("the lock has a second owner")
+			t.Error("a second Acquire of a held lock succeeded, want an error")
 		}
 	}
 }

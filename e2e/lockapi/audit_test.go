@@ -31,9 +31,9 @@ func TestAudit_MalformedRequests(t *testing.T) {
 		status    int
 		operation string
 	}{
-		"two lengths":      {"POST /locks/key/lease HTTP/1.1\r\nHost: gateway\r\n" + harness.LengthHeader("{}") + harness.ChunkedHeader + "\r\n{}", 400, "acquire"},
-		"a folded header":  {"GET /locks/key HTTP/1.1\r\nHost: gateway\r\nX: y\r\n z\r\n\r\n", 400, "read"},
-		"too many headers": {"PATCH /locks/key/lease HTTP/1.1\r\nHost: gateway\r\n" + strings.Repeat("a:\r\n", 256) + "\r\n", 431, "renew"},
+		"both Content-Length and chunked": {"POST /locks/key/lease HTTP/1.1\r\nHost: gateway\r\n" + harness.LengthHeader("{}") + harness.ChunkedHeader + "\r\n{}", 400, "acquire"},
+		"a folded header":                 {"GET /locks/key HTTP/1.1\r\nHost: gateway\r\nX: y\r\n z\r\n\r\n", 400, "read"},
+		"too many headers":                {"PATCH /locks/key/lease HTTP/1.1\r\nHost: gateway\r\n" + strings.Repeat("a:\r\n", 256) + "\r\n", 431, "renew"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			conn := harness.Connect(t, g)
@@ -51,7 +51,7 @@ func TestAudit_MalformedRequests(t *testing.T) {
 }
 
 // TestAudit_LinesDontMixRequests sends different requests on the same connections. The server reuses
-// its buffers, so a line that refers to one would show parts of a later request.
+// its buffers, so an audit event that still pointed into one would show parts of a later request.
 func TestAudit_LinesDontMixRequests(t *testing.T) {
 	t.Parallel()
 	const connections, each = 8, 50
@@ -77,7 +77,7 @@ func TestAudit_LinesDontMixRequests(t *testing.T) {
 					key, harness.AuthorizationHeader, credential, harness.RequestIDHeader, id, harness.LockTokenHeader, owner,
 					harness.LengthHeader(harness.TTLBody(ttl)), harness.TTLBody(ttl))
 				if r, body, err := harness.ReadResponse(in, false); err != nil || r.StatusCode != http.StatusCreated {
-					t.Errorf("%v %s, %v", r, body, err)
+					t.Errorf("acquire: got response %v, body %s, error %v; want status 201", r, body, err)
 					return
 				}
 				mu.Lock()
@@ -93,7 +93,7 @@ func TestAudit_LinesDontMixRequests(t *testing.T) {
 		t.Errorf("%d audit lines, want %d", len(lines), connections*each)
 	}
 	for _, line := range lines {
-		r, _ := harness.ParseRecord(line) // stop has checked it
+		r, _ := harness.ParseRecord(line) // Stop has already validated the line
 		r.WantFields(t, want[r.Text("request_id")])
 	}
 }
@@ -110,7 +110,7 @@ func TestAudit_FindsRetriesByRequestID(t *testing.T) {
 	var lines []harness.Record
 	status, body := g.AdminGet("/audit?request_id=" + id)
 	if err := json.Unmarshal([]byte(body), &lines); err != nil || status != 200 || len(lines) != 2 {
-		t.Fatalf("%d %s, %v; want two lines", status, body, err)
+		t.Fatalf("searching by request ID: got status %d, body %s, error %v; want 200 with two lines", status, body, err)
 	}
 	lines[0].WantFields(t, harness.Record{"status": 201.0})
 	lines[1].WantFields(t, harness.Record{"status": 409.0})
@@ -131,6 +131,6 @@ func TestAudit_AppendsToFile(t *testing.T) {
 		t.Errorf("the file has %q, want requests %s and %s", lines, first, second)
 	}
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("the file has the mode %v, %v", info.Mode(), err)
+		t.Errorf("audit log: got mode %v, error %v; want 0600", info.Mode(), err)
 	}
 }

@@ -16,7 +16,7 @@ func TestQuota_WhichRequestsCount(t *testing.T) {
 	CheckQuota(t, harness.Start)
 }
 
-// TestSIGHUP_RaisesQuota also shows that requests refused from memory see the new quota.
+// TestSIGHUP_RaisesQuota also checks that a cached refusal doesn't hide the new quota.
 func TestSIGHUP_RaisesQuota(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
