@@ -22,7 +22,7 @@ func BenchmarkList(b *testing.B) {
 }
 
 // BenchmarkDecide compares the store with plain bbolt commits of the same number of
-// records. Only compare results of the same run.
+// records. Results are comparable only within a single run.
 func BenchmarkDecide(b *testing.B) {
 	b.Run("store at 64 callers", func(b *testing.B) {
 		s, err := Open(filepath.Join(b.TempDir(), "locks.db"), ignore)

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestDays_AreBoundedAcrossProjects(t *testing.T) {
+func TestDays_LimitTrackedCallersAcrossProjects(t *testing.T) {
 	var d days
 	count := func(caller uuid.UUID) int64 {
 		charge := ratelimit.Charge{Caller: caller, CallerDayLimit: 9}
@@ -19,10 +19,10 @@ func TestDays_AreBoundedAcrossProjects(t *testing.T) {
 	}
 	count(storetest.Me)
 	count(storetest.Me)
-	d.callers += maxDayCallers - 2 // of other projects
+	d.callers += maxDayCallers - 2 // simulate other projects' callers, leaving space for one more
 
-	last, further, known := count(storetest.Other), count(uuid.New()), count(storetest.Me)
-	if last != 1 || further != 0 || known != 3 {
-		t.Errorf("the last caller has the count %d, a further one %d, and a known one %d; want 1, 0 and 3", last, further, known)
+	last, extra, known := count(storetest.Other), count(uuid.New()), count(storetest.Me)
+	if last != 1 || extra != 0 || known != 3 {
+		t.Errorf("got count %d for the last caller that fits, %d for an extra one and %d for a known one; want 1, 0 and 3", last, extra, known)
 	}
 }

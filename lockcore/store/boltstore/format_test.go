@@ -30,7 +30,7 @@ func readFile(t *testing.T, path string) []byte {
 	return data
 }
 
-// openFixture opens a copy of a store file in testdata, with a clock that stands still.
+// openFixture opens a copy of a store file in testdata, with the clock fixed at now.
 func openFixture(t *testing.T, fixture string, now time.Time) *Store {
 	path := filepath.Join(t.TempDir(), "locks.db")
 	must(t, os.WriteFile(path, released.Unpack(t, fixture+".db.gz"), 0o600))
@@ -42,7 +42,7 @@ func openFixture(t *testing.T, fixture string, now time.Time) *Store {
 	return s
 }
 
-func TestReleasedFormats_OpenWhole(t *testing.T) {
+func TestReleasedFormats_LoadIntact(t *testing.T) {
 	for _, fixture := range append([]string{"format1", "format2"}, released.Since(released.FirstWithHistory)...) {
 		t.Run(fixture, func(t *testing.T) {
 			want := released.Responses(t, fixture)
@@ -51,7 +51,7 @@ func TestReleasedFormats_OpenWhole(t *testing.T) {
 	}
 }
 
-func TestReleasedLine_OpensWhole(t *testing.T) {
+func TestReleasedWaitQueue_LoadsIntact(t *testing.T) {
 	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {
 			released.WantLine(t, release, openFixture(t, release, released.Responses(t, release).End))
@@ -59,15 +59,15 @@ func TestReleasedLine_OpensWhole(t *testing.T) {
 	}
 }
 
-func TestReleasedHistory_OpensWhole(t *testing.T) {
+func TestReleasedHistory_LoadsIntact(t *testing.T) {
 	for _, release := range released.Since(released.FirstWithHistory) {
-		s := newKeeper(t)
+		s := openTempStore(t)
 		must(t, os.WriteFile(s.db.Path()+".audit", released.Unpack(t, release+".db.audit.gz"), 0o600))
 		released.WantHistory(t, release, s)
 	}
 }
 
-func TestReleasedRecords_OpenWhole(t *testing.T) {
+func TestReleasedRecords_LoadIntact(t *testing.T) {
 	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {
 			s := openFixture(t, release, released.Responses(t, release).End) // a job's deadline depends on its lease
@@ -83,16 +83,16 @@ func openReleasedRegistry(t *testing.T, release string) changes.Storage {
 	return openRegistry(t, path, false)
 }
 
-func TestReleasedRegistry_OpensWhole(t *testing.T) {
+func TestReleasedRegistry_LoadsIntact(t *testing.T) {
 	for _, release := range released.Since(released.FirstWithRegistry) {
 		t.Run(release, func(t *testing.T) { released.WantRegistry(t, release, openReleasedRegistry(t, release)) })
 	}
 }
 
-func TestReleasedReceipts_FitTheirRegistry(t *testing.T) {
+func TestReleasedReceipts_MatchTheirRegistry(t *testing.T) {
 	for _, release := range released.Since(released.FirstWithReceipts) {
 		t.Run(release, func(t *testing.T) {
-			s := newKeeper(t)
+			s := openTempStore(t)
 			must(t, os.WriteFile(s.db.Path()+".usage", released.Unpack(t, release+".db.usage.gz"), 0o600))
 			released.WantNoLoss(t, release, s, openReleasedRegistry(t, release))
 		})
@@ -109,9 +109,9 @@ func TestNewerFormat_IsRefusedAndUnchanged(t *testing.T) {
 	must(t, s.Close())
 	before := readFile(t, path)
 	if _, err := Open(path, ignore); err == nil || !strings.Contains(err.Error(), path+": it has format 3") {
-		t.Errorf("error %v, want one that names the file and its format", err)
+		t.Errorf("opening a newer format: got error %v, want one that names the file and its format", err)
 	}
 	if !bytes.Equal(readFile(t, path), before) {
-		t.Error("the file was changed")
+		t.Error("Open modified a file that it refused")
 	}
 }

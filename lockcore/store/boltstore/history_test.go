@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 )
 
-func newKeeper(t *testing.T) *Store {
+func openTempStore(t *testing.T) *Store {
 	t.Helper()
 	s, err := Open(filepath.Join(t.TempDir(), "locks.db"), func(uuid.UUID, string) {})
 	if err != nil {
@@ -27,7 +27,7 @@ func newKeeper(t *testing.T) *Store {
 
 func TestHistory(t *testing.T) {
 	t.Parallel()
-	historytest.Run(t, newKeeper(t))
+	historytest.Run(t, openTempStore(t))
 }
 
 func TestHistory_DamagedFileIsAnError(t *testing.T) {
@@ -37,7 +37,7 @@ func TestHistory_DamagedFileIsAnError(t *testing.T) {
 		"cut off":     func(file []byte) []byte { return file[:3*os.Getpagesize()] },
 		"overwritten": func(file []byte) []byte { clear(file[2*os.Getpagesize():]); return file },
 	} {
-		s := newKeeper(t)
+		s := openTempStore(t)
 		h, path := historytest.Open(t, s, audit.Retention{}), s.db.Path()+".audit"
 		historytest.Append(t, h, historytest.Entries(audit.Ownership, 100)...)
 		file, err := os.ReadFile(path)
@@ -47,7 +47,7 @@ func TestHistory_DamagedFileIsAnError(t *testing.T) {
 		h = historytest.Open(t, s, audit.Retention{})
 		for range 2 {
 			if _, err := h.Find(t.Context(), audit.Query{}); !errors.Is(err, errDamaged) || !strings.Contains(err.Error(), path) {
-				t.Errorf("%s: %v", name, err)
+				t.Errorf("%s: Find returned %v, want errDamaged with the path", name, err)
 			}
 		}
 	}

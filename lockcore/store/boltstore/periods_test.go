@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestPeriods_AreBoundedAcrossProjects(t *testing.T) {
+func TestPeriods_LimitTrackedCallersAcrossProjects(t *testing.T) {
 	p := periods{callers: maxPeriodCallers - 1}
 	limit := ratelimit.Limit{Scope: ratelimit.PerCaller, Period: time.Second, Max: 9}
 	for _, step := range []struct {

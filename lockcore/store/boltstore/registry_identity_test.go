@@ -18,10 +18,10 @@ func TestRegistry_NoticesReplacedFile(t *testing.T) {
 		"a backup is moved over it": {1, func(path string, backup []byte) error {
 			return errors.Join(os.WriteFile(path+".backup", backup, 0o600), os.Rename(path+".backup", path))
 		}},
-		"a backup is copied into it":   {1, func(path string, backup []byte) error { return os.WriteFile(path, backup, 0o600) }},
-		"a smaller one is copied, too": {5000, func(path string, backup []byte) error { return os.WriteFile(path, backup, 0o600) }},
-		"it's emptied":                 {1, func(path string, _ []byte) error { return os.Truncate(path, 0) }},
-		"it's removed":                 {1, func(path string, _ []byte) error { return os.Remove(path) }},
+		"a backup is copied into it":              {1, func(path string, backup []byte) error { return os.WriteFile(path, backup, 0o600) }},
+		"a much smaller backup is copied into it": {5000, func(path string, backup []byte) error { return os.WriteFile(path, backup, 0o600) }},
+		"it's emptied":                            {1, func(path string, _ []byte) error { return os.Truncate(path, 0) }},
+		"it's removed":                            {1, func(path string, _ []byte) error { return os.Remove(path) }},
 	} {
 		f := openRegistry(t, filepath.Join(t.TempDir(), "registry.db"), false)
 		first := changestest.Fill(t, f, 1)[0].Position

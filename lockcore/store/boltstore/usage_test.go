@@ -15,17 +15,17 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestUsage_MonthIsExactOrSaysSo(t *testing.T) {
+func TestUsage_MonthlyBillIsExactOrFlagged(t *testing.T) {
 	t.Parallel()
 	usagetest.RunFaults(t, [2]usagetest.Server{faultyFile(t), faultyFile(t)}, 2)
 }
 
-func TestUsage_MonthIsExactOrSaysSoForManySeeds(t *testing.T) {
+func TestUsage_MonthlyBillIsExactOrFlaggedForManySeeds(t *testing.T) {
 	testkit.Long(t)
 	usagetest.RunFaults(t, [2]usagetest.Server{faultyFile(t), faultyFile(t)}, 20)
 }
 
-// fillable is a file whose disk can be full.
+// fillable is a kvFile that can simulate a full disk.
 type fillable struct {
 	kvFile
 	full atomic.Bool
@@ -48,7 +48,7 @@ func faultyFile(t *testing.T) usagetest.Server {
 
 	type row struct{ bucket, key, value string }
 	allRows := func() (rows []row) {
-		_ = db.View(func(tx *bbolt.Tx) error { // nothing in it fails
+		_ = db.View(func(tx *bbolt.Tx) error { // the callbacks never fail
 			return tx.ForEach(func(bucket []byte, b *bbolt.Bucket) error {
 				return b.ForEach(func(key, value []byte) error {
 					rows = append(rows, row{string(bucket), string(key), string(value)})

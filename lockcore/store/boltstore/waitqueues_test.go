@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestWaitLines_SurviveARestartUntilTheyAreOld(t *testing.T) {
+func TestWaitQueues_SurviveRestartUntilTheyExpire(t *testing.T) {
 	path, charge := filepath.Join(t.TempDir(), "locks.db"), ratelimit.Peek(uuid.New(), ratelimit.Locks)
 	s, _ := openWithClock(t, path)
 	poll := func(owner uuid.UUID) int64 {
@@ -43,7 +43,7 @@ func TestWaitLines_SurviveARestartUntilTheyAreOld(t *testing.T) {
 	}
 	_ = s.update(func(tx *bbolt.Tx) (bool, error) {
 		if key, _ := tx.Bucket(linesBucket).Cursor().First(); key != nil || len(s.lines) > 0 {
-			t.Error("an old line stays")
+			t.Error("an expired wait queue is still stored, want it deleted")
 		}
 		return false, nil
 	})
