@@ -20,11 +20,11 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// nearestDistance is a round trip with which a server counts as distant.
-const nearestDistance = 30 * time.Millisecond
+// distantRoundTrip is a round-trip time just long enough for a server to count as distant.
+const distantRoundTrip = 30 * time.Millisecond
 
 func startDistant(t *testing.T, db pgtest.Database) gateway {
-	return start(t, db.URLAt(relay.Distant(t, db.Addr, nearestDistance)))
+	return start(t, db.URLAt(relay.Distant(t, db.Addr, distantRoundTrip)))
 }
 
 func lockRow(t *testing.T, db pgtest.Database, project uuid.UUID) (end func()) {
@@ -35,28 +35,28 @@ func newCall(project uuid.UUID) *store.Call {
 	return &store.Call{Charge: ratelimit.Charge{Project: project}, Command: acquire(uuid.NewString(), me)}
 }
 
-// waitsLong selects a row if a session has waited for a row for much longer than the fast lane would.
-const waitsLong = `SELECT FROM pg_stat_activity
+// longRowWait is a query that finds sessions that have waited for a row lock much longer than the fast lane would.
+const longRowWait = `SELECT FROM pg_stat_activity
 	WHERE datname = current_database() AND wait_event = 'transactionid' AND clock_timestamp() > xact_start + '500 ms'`
 
 func testNearGatewayWaitsForDistantOne(t *testing.T, db pgtest.Database) {
 	g, project := start(t, db.URL()), uuid.New()
 	g.fill(project, 1)
-	end := lockRow(t, db, project) // like a very distant gateway
+	end := lockRow(t, db, project) // hold the row as a very distant gateway would
 
 	granted := g.later(project, acquire("key", me))
-	db.Until(t, waitsLong)
+	db.Until(t, longRowWait)
 
 	// That wait doesn't delay another project, even one that was blocked a moment ago.
 	bystander := uuid.New()
 	g.blocked.Add(bystander, struct{}{})
 	g.want(lockcore.Granted, bystander, acquire("key", me))
-	db.Until(t, waitsLong)
+	db.Until(t, longRowWait)
 
 	end()
 	must(t, <-granted)
 	if g.lastContendedCommit.Load() == nil {
-		t.Error("the store hasn't noted that a transaction has committed after a long wait")
+		t.Error("the store didn't record that a transaction committed after a long wait")
 	}
 }
 
@@ -67,7 +67,7 @@ func testSessionIsWaitedForOnlyOnce(t *testing.T, db pgtest.Database) {
 	g.fill(second, 1)
 	end := leaveOpen(t, db, "UPDATE projects SET leases = leases")
 
-	// The session blocks one project for the whole of maxContendedWait.
+	// Pretend that the open session has blocked one project for all of maxContendedWait.
 	ctx, cancel := context.WithTimeout(t.Context(), g.timeout) // every transaction needs a deadline
 	defer cancel()
 	g.decideUnblocked(ctx, []*store.Call{newCall(first)})
@@ -75,16 +75,16 @@ func testSessionIsWaitedForOnlyOnce(t *testing.T, db pgtest.Database) {
 		g.blockers.firstSeen.Add(id, time.Now().Add(-g.maxContendedWait()))
 	}
 
-	// The session doesn't get the contended lane again, even in another project.
+	// Requests blocked by that session no longer use the contended lane, even in another project.
 	granted := g.later(second, acquire("key", me))
-	testkit.Eventually(t, "the request tries again and again", func() bool { return g.slow.Stats().Batches > 1 })
+	testkit.Eventually(t, "the request is retried in the slow lane", func() bool { return g.slow.Stats().Batches > 1 })
 	end()
 	must(t, <-granted)
 	if batches := g.contended.Stats().Batches; batches > 0 {
 		t.Errorf("the contended lane has run %d batches, want none", batches)
 	}
 
-	// In the slow lane, any other project comes first.
+	// The slow lane prefers any project that this session isn't blocking.
 	busy := &store.Call{Charge: ratelimit.Charge{Project: uuid.New()}, Err: errBlocked}
 	calls := []*store.Call{{Charge: ratelimit.Charge{Project: second}, Err: errBlocked}, busy}
 	for range 20 {
@@ -100,7 +100,7 @@ func TestGate_AdmitsOneProjectAtATime(t *testing.T) {
 	want := func(project uuid.UUID, admitted bool, when string) {
 		t.Helper()
 		if got := g.enter(project); got != admitted {
-			t.Fatalf("%s, a request is admitted: %t, want %t", when, got, admitted)
+			t.Fatalf("%s: got admitted=%t, want %t", when, got, admitted)
 		}
 	}
 
@@ -132,7 +132,7 @@ func testContentionIsNotAnOutage(t *testing.T, db pgtest.Database) {
 
 		blamesGateways := errors.Is(err, store.ErrIsolated) && strings.Contains(err.Error(), "docs/regions.md")
 		if blamesGateways != hasCommitted || (pingErr == nil) != hasCommitted {
-			t.Errorf("another transaction committed in the meantime: %t; a request got %v, and a ping %v", hasCommitted, err, pingErr)
+			t.Errorf("with a contended commit=%t: Decide returned %v and Ping %v; want ErrIsolated and nil only after such a commit", hasCommitted, err, pingErr)
 		}
 	}
 }
@@ -142,7 +142,7 @@ func testDistantBatchDoesntGrow(t *testing.T, db pgtest.Database) {
 	db.Exec(t, slowLocking)
 
 	g.run([]*store.Call{newCall(uuid.New())}, func(func(*store.Call) bool) []*store.Call {
-		t.Error("the batch has asked for more calls, which would keep its rows for another round trip")
+		t.Error("the batch asked for more calls, which would keep its rows locked for another round trip")
 		return nil
 	})
 }
@@ -160,11 +160,11 @@ func testProbeRows(t *testing.T, db pgtest.Database) {
 	}
 	wantRows(t, db, "leases", 0)
 	if projects, err := g.Projects(t.Context()); len(projects) > 0 || err != nil {
-		t.Errorf("the projects are %v, %v, want none", projects, err)
+		t.Errorf("Projects: got %v, %v; want none", projects, err)
 	}
 }
 
-func TestProbeProject_IsOneOfAFewThatAreReserved(t *testing.T) {
+func TestProbeProject_ComesFromReservedSet(t *testing.T) {
 	used := map[uuid.UUID]bool{}
 	for number := range uint32(1 << 17) {
 		used[probeProject(number)] = true
@@ -185,7 +185,7 @@ func testDistantProbe(t *testing.T, db pgtest.Database) {
 	must(t, g.Ping(t.Context()))
 	db.Until(t, "SELECT WHERE NOT EXISTS (SELECT FROM gateway_locks.leases)")
 
-	// A probe doesn't wait for its release, but a later one reports a refusal.
+	// A probe releases its lease in the background. If the release fails, a later probe reports it.
 	db.Exec(t, "REVOKE DELETE ON gateway_locks.leases FROM gateway")
 	must(t, g.Ping(t.Context()))
 	testkit.Eventually(t, "a probe reports the refused release", func() bool {
@@ -194,15 +194,15 @@ func testDistantProbe(t *testing.T, db pgtest.Database) {
 	db.Exec(t, "GRANT DELETE ON gateway_locks.leases TO gateway")
 	g.untilReady()
 
-	// The leases that weren't released don't hide a full disk. This one refuses only new rows.
+	// Leftover probe leases must not hide a full disk. This trigger rejects only new rows.
 	db.Exec(t, `CREATE FUNCTION public.no_room() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
 		CREATE TRIGGER no_room AFTER INSERT ON gateway_locks.leases FOR EACH ROW EXECUTE FUNCTION public.no_room()`)
 	wantError(t, g.Ping(t.Context()), store.ErrFull, "disk is full")
 }
 
 func testTooDistant(t *testing.T, db pgtest.Database) {
-	url := db.URLAt(relay.Distant(t, db.Addr, nearestDistance)) + "&connect_timeout=60"
-	g := startWith(t, Config{URL: url}, 2*nearestDistance)
+	url := db.URLAt(relay.Distant(t, db.Addr, distantRoundTrip)) + "&connect_timeout=60"
+	g := startWith(t, Config{URL: url}, 2*distantRoundTrip)
 	ctx, cancel := context.WithTimeout(t.Context(), g.timeout)
 	defer cancel()
 
@@ -212,21 +212,21 @@ func testTooDistant(t *testing.T, db pgtest.Database) {
 	}
 }
 
-func TestRowFailures_AreAProblemWhileTheyLast(t *testing.T) {
+func TestRowFailures_AreReportedOnlyWhileSustained(t *testing.T) {
 	began := time.Now()
 	at := func(second int) time.Time { return began.Add(time.Duration(second) * time.Second) }
 
 	for name, c := range map[string]struct {
-		failures []int // seconds
+		failures []int // times of the failures, in seconds
 		asked    int
 		want     bool
 	}{
-		"a short burst":      {[]int{0, 1, 2, 3, 4, 5, 19}, 19, false},
-		"too few":            {[]int{0, 10, 20, 30}, 30, false},
-		"a series":           {[]int{0, 5, 10, 15, 20}, 20, true},
-		"rare requests":      {[]int{0, 60, 120, 180, 240}, 300, true},
-		"it has ended":       {[]int{0, 5, 10, 15, 20}, 81, false},
-		"a new one is short": {[]int{0, 5, 10, 15, 20, 81}, 81, false},
+		"a short burst":                  {[]int{0, 1, 2, 3, 4, 5, 19}, 19, false},
+		"too few":                        {[]int{0, 10, 20, 30}, 30, false},
+		"a series":                       {[]int{0, 5, 10, 15, 20}, 20, true},
+		"rare requests":                  {[]int{0, 60, 120, 180, 240}, 300, true},
+		"a series that has ended":        {[]int{0, 5, 10, 15, 20}, 81, false},
+		"a new series that is too short": {[]int{0, 5, 10, 15, 20, 81}, 81, false},
 	} {
 		f, project := newRowFailures(), uuid.New()
 		for _, second := range c.failures {
@@ -240,7 +240,7 @@ func TestRowFailures_AreAProblemWhileTheyLast(t *testing.T) {
 	}
 }
 
-func TestRowFailures_MakeOneProblemForEachCause(t *testing.T) {
+func TestRowFailures_ReportOneProblemPerCause(t *testing.T) {
 	s := &pgStore{failures: newRowFailures()}
 	fail := func(project uuid.UUID, command lockcore.Command, by blocker) {
 		s.failures.add(project, health.RowBusy, time.Now().Add(-minSeriesDuration))

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-func TestEncoding_GetsAWarningUnlessUTF8(t *testing.T) {
+func TestEncoding_WarnsUnlessUTF8(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)
 	for encoding, want := range map[string]int{"UTF8": 0, "LATIN1": 1, "SQL_ASCII": 1} {

@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/relay"
 )
 
-func TestRegistry_ConnectsAgainOnlyOnEvidence(t *testing.T) {
+func TestRegistry_ReconnectsOnlyWhenAskedOrServerIsReadOnly(t *testing.T) {
 	t.Parallel()
 	old := pgtest.Start(t)
 	current := pgtest.Start(t)
@@ -59,7 +59,7 @@ func TestRegistry_ConnectsAgainOnlyOnEvidence(t *testing.T) {
 	})
 }
 
-func TestRegistry_WaitsForAHostAsTheTimeoutSays(t *testing.T) {
+func TestRegistry_WaitsHalfTheTimeoutForSilentHost(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
@@ -111,6 +111,6 @@ func TestRegistry_CommittingReadNeedsTheStandby(t *testing.T) {
 	go func() { result <- read(t.Context(), s) }()
 	server.Until(t, "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
 	if err := <-result; err == nil {
-		t.Error("a committing read has succeeded, although no standby has confirmed it")
+		t.Error("a committing read succeeded although no standby confirmed it")
 	}
 }

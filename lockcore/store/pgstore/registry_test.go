@@ -67,7 +67,7 @@ func TestRegistry_Conformance(t *testing.T) {
 	}
 }
 
-func TestRegistry_CreatesSchemaOnlyAtFirstContact(t *testing.T) {
+func TestRegistry_CreatesSchemaOnlyOnFirstConnection(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)
 	const noSchema = "SELECT WHERE to_regnamespace('gateway_registry') IS NULL"
@@ -77,7 +77,7 @@ func TestRegistry_CreatesSchemaOnlyAtFirstContact(t *testing.T) {
 	reader := openRegistry(t, Config{URL: server.URL()}, true)
 	wantRegistryError(t, s.Append(t.Context(), changes.Position{}, nil), changes.ErrNotApplied, "no connection")
 	if readAll(t, reader) == nil {
-		t.Error("a reader takes a server that is down for an empty registry")
+		t.Error("reading while the server is down succeeded, want an error rather than an empty registry")
 	}
 
 	server.Restart(t)
@@ -90,7 +90,7 @@ func TestRegistry_CreatesSchemaOnlyAtFirstContact(t *testing.T) {
 
 	server.Exec(t, "DROP TABLE gateway_registry.changes")
 	if readAll(t, reader) == nil {
-		t.Error("a reader takes a schema that lacks a table for an empty registry")
+		t.Error("reading with a table missing succeeded, want an error rather than an empty registry")
 	}
 
 	server.Exec(t, "DROP SCHEMA gateway_registry CASCADE")
@@ -156,7 +156,7 @@ func TestRegistry_NothingIsConfirmedWithoutStandby(t *testing.T) {
 	wantRegistryError(t, <-appendLater(t.Context(), s, changes.Position{}, 1), changes.ErrNotApplied, "no synchronous standby")
 	server.WaitForStandby(t, true)
 
-	// Reads go on while a commit hangs. When it's canceled, it leaves a change that no standby has.
+	// Reads still work while a commit waits for the standby. Canceling the wait leaves an unreplicated change.
 	result := appendLater(t.Context(), s, changes.Position{}, 1)
 	server.Until(t, "SELECT"+waitingCommit)
 	changestest.Want(t, s, nil)
@@ -164,7 +164,7 @@ func TestRegistry_NothingIsConfirmedWithoutStandby(t *testing.T) {
 	wantUnknownOutcome(t, <-result, "canceling wait for synchronous replication")
 	last := changestest.Read(t, s, changes.Query{})[0].Position
 
-	// The repeat has nothing to add, and still waits. When its caller stops waiting, it leaves no session behind.
+	// A retry with nothing to add still waits for the standby. If its caller gives up, no session is left waiting.
 	ctx, cancel := context.WithCancel(t.Context())
 	result = appendLater(ctx, s, last, 0)
 	server.Until(t, "SELECT"+waitingCommit)

@@ -36,7 +36,7 @@ func testClockGoesBack(t *testing.T, db pgtest.Database) {
 	for _, step := range []struct{ hour, leases int64 }{{0, 1}, {2, 1}, {0, 3}, {2, 2}, {4, 1}} {
 		g.setNow(storetest.T.Add(time.Duration(step.hour) * time.Hour))
 		if got := g.want(lockcore.Granted, project, acquire(uuid.NewString(), me)); got.Leases != step.leases {
-			t.Errorf("%d leases, want %+v", got.Leases, step)
+			t.Errorf("acquire after moving the clock: got %d leases, want %+v", got.Leases, step)
 		}
 	}
 }
@@ -65,7 +65,7 @@ func testPurge(t *testing.T, db pgtest.Database) {
 	}
 }
 
-func testPlans(t *testing.T, db pgtest.Database) {
+func testQueryPlans(t *testing.T, db pgtest.Database) {
 	g, project := start(t, db.URL()), uuid.New()
 	use := func() {
 		g.want(lockcore.Granted, project, acquire("key", me))
@@ -90,7 +90,7 @@ func testNewerSchema(t *testing.T, db pgtest.Database) {
 	db.Exec(t, "INSERT INTO gateway_locks.migrations VALUES (999)")
 	wantError(t, running.Ping(t.Context()), store.ErrNotApplied, "version 999")
 	if _, err := At(Config{URL: db.URL()})(store.Options{Timeout: time.Minute}); !errors.Is(err, postgres.ErrNewerSchema) {
-		t.Errorf("at the start: %v", err)
+		t.Errorf("opening a store on a newer schema: got %v, want ErrNewerSchema", err)
 	}
 }
 
@@ -110,10 +110,10 @@ func TestTables_HaveAReplicaIdentity(t *testing.T) {
 	}
 }
 
-// An open snapshot keeps old versions of rows. Requests have to work meanwhile, and the space has to be reused afterwards.
+// An open snapshot keeps old row versions alive. Requests must still work, and the space must be reused afterwards.
 func TestVacuum_CatchesUpAfterAnOpenSnapshot(t *testing.T) {
 	t.Parallel()
-	server := pgtest.Start(t, "autovacuum=off") // of its own: transactions in other databases also keep old rows
+	server := pgtest.Start(t, "autovacuum=off") // not shared: transactions in other databases also keep old rows alive
 	g, project := start(t, server.URL()), uuid.New()
 	churn := func(rounds int) (size int) {
 		for range rounds {
@@ -130,6 +130,6 @@ func TestVacuum_CatchesUpAfterAnOpenSnapshot(t *testing.T) {
 	must(t, report.Rollback(t.Context()))
 	churn(0)
 	if after := churn(2); during <= first || after > during {
-		t.Errorf("the table had %d bytes, then %d with the snapshot, and %d after it", first, during, after)
+		t.Errorf("the table had %d bytes, then %d with the snapshot, and %d after it; want growth only during the snapshot", first, during, after)
 	}
 }

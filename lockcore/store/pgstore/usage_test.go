@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
-func TestUsage_OnlyHoursGiveWay(t *testing.T) {
+func TestUsage_EvictionKeepsDailyAndMonthlyTotals(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)
 	tables, err := openHistoryTables(server.URL())
@@ -77,12 +77,12 @@ func TestUsage_ConcurrentFirstCallsShareOneMigrationCheck(t *testing.T) {
 	}
 }
 
-func TestUsage_MonthIsExactOrSaysSo(t *testing.T) {
+func TestUsage_MonthlyBillIsExactOrFlagged(t *testing.T) {
 	t.Parallel()
 	usagetest.RunFaults(t, faultyServers(t), 1)
 }
 
-func TestUsage_MonthIsExactOrSaysSoForManySeeds(t *testing.T) {
+func TestUsage_MonthlyBillIsExactOrFlaggedForManySeeds(t *testing.T) {
 	testkit.Long(t)
 	usagetest.RunFaults(t, faultyServers(t), 10)
 }
@@ -127,9 +127,9 @@ func faultyServer(t *testing.T, db pgtest.Database) usagetest.Server {
 	}
 }
 
-// A backup holds a lock that keeps the columns for credits from being added. A copy from the tables needs no new
-// column, and a gateway adds them as soon as it can.
-func TestUsage_TablesOf060(t *testing.T) {
+// The 0.6.0 tables have no credit columns, and a running backup holds a lock that prevents adding them. Copying from the
+// tables must work without those columns, and a gateway must add them once the backup ends.
+func TestUsage_AddsCreditColumnsOnceBackupEnds(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)
 	entry := usagetest.Requests(uuid.New(), 2)

@@ -21,12 +21,12 @@ func windowCharge(project, caller uuid.UUID) ratelimit.Charge {
 	)}
 }
 
-// wantWindows counts a request, and checks the project's hour and the caller's second.
+// wantWindows counts a request, then checks the project's hourly count and the caller's per-second count.
 func (g gateway) wantWindows(project, caller uuid.UUID, hour, second int64) {
 	g.t.Helper()
 	d, err := g.Decide(g.t.Context(), windowCharge(project, caller), lockcore.Command{})
 	if got := d.Quota.Counts; err != nil || got != ratelimit.NewCounts(hour, second) {
-		g.t.Fatalf("the project has the count %d and the caller %d, want %d and %d; error %v", got.At(0), got.At(1), hour, second, err)
+		g.t.Fatalf("counting a request: got project count %d and caller count %d, want %d and %d; error %v", got.At(0), got.At(1), hour, second, err)
 	}
 }
 

@@ -23,11 +23,11 @@ func TestCheckout(t *testing.T) {
 		url  string
 		test func(*testing.T, *DB)
 	}{
-		"measures again before it refuses":     {near, testMeasuresAgain},
-		"a measurement outlasts its caller":    {distant, testMeasurementOutlastsCaller},
-		"each batch corrects the round trip":   {near, testBatchCorrectsRoundTrip},
-		"a cold start costs a batch no time":   {slowLogin, testColdStart},
-		"keeps a connection for the next call": {slowLogin, testKeepsSecondConnection},
+		"remeasures the round trip before refusing a call":   {near, testMeasuresAgain},
+		"a measurement continues after its caller times out": {distant, testMeasurementOutlastsCaller},
+		"each batch updates the round-trip estimate":         {near, testBatchCorrectsRoundTrip},
+		"a cold start extends the batch's deadline":          {slowLogin, testColdStart},
+		"keeps a connection for the next call":               {slowLogin, testKeepsSecondConnection},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -70,7 +70,7 @@ func testMeasurementOutlastsCaller(t *testing.T, db *DB) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if err := db.With(ctx, func(*pgx.Conn) error { return nil }); err == nil {
-		t.Error("a call with less time than a round trip has run, want an error")
+		t.Error("a call with a timeout shorter than one round trip ran, want an error")
 	}
 
 	testkit.Eventually(t, "the connection is back in the pool", func() bool { return db.Stat().IdleConns() == 1 })
@@ -103,12 +103,12 @@ func testColdStart(t *testing.T, db *DB) {
 	}
 
 	if cold, warm := extension(), extension(); cold < time.Second || warm != 0 {
-		t.Errorf("the deadline moved by %v on a new connection, and by %v on an open one; want the login's second, and 0", cold, warm)
+		t.Errorf("the deadline moved by %v on a new connection, and by %v on an open one; want at least the 1s login delay, and 0", cold, warm)
 	}
 }
 
 func testKeepsSecondConnection(t *testing.T, db *DB) {
-	// This call times out unless it finds the connection open.
+	// This call times out unless a connection is already open.
 	const timeout = 4 * time.Second
 	needsAllItsTime := func() error {
 		ctx, cancel := context.WithTimeout(t.Context(), timeout)

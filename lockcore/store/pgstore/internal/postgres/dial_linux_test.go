@@ -13,12 +13,12 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// hostsOnLoopback has the IP address of each kind of host. Only Linux has all of them by default. No other test uses
-// these, so the live host's port is free on the other two.
+// hostsOnLoopback maps each kind of host to a loopback address. Only Linux provides all of them by default. No other
+// test uses these addresses, so the live host's port is free on the other two.
 var hostsOnLoopback = map[string]string{"live": "127.0.77.1", "silent": "127.0.77.2", "refusing": "127.0.77.3"}
 
-// listenOnLoopback starts the live and the silent host, and returns their port. The live one closes each connection, so that
-// pgx goes through all addresses.
+// listenOnLoopback starts the live and silent hosts and returns their shared port. The live host closes each
+// connection so that pgx tries every address.
 func listenOnLoopback(t *testing.T) string {
 	t.Helper()
 	live, err := net.Listen("tcp", hostsOnLoopback["live"]+":0")
@@ -41,7 +41,7 @@ func listenOnLoopback(t *testing.T) string {
 	return port
 }
 
-// lookUpKinds gives a name like live.silent the addresses of those hosts.
+// lookUpKinds resolves a name like "live.silent" to the addresses of the live and silent hosts.
 func lookUpKinds(_ context.Context, name string) (ips []string, _ error) {
 	for kind := range strings.SplitSeq(name, ".") {
 		ips = append(ips, hostsOnLoopback[kind])
@@ -49,7 +49,7 @@ func lookUpKinds(_ context.Context, name string) (ips []string, _ error) {
 	return ips, nil
 }
 
-// timeLimits lets a pool make one attempt to connect, and returns the host and the time limit of each accepted connection.
+// timeLimits makes one connection attempt through a pool and returns the host and time limit of each accepted connection.
 func timeLimits(t *testing.T, db *DB) string {
 	t.Helper()
 	var limits []string
@@ -57,7 +57,7 @@ func timeLimits(t *testing.T, db *DB) string {
 	config.ConnConfig.LookupFunc = lookUpKinds
 	config.BeforeConnect = func(ctx context.Context, c *pgx.ConnConfig) error {
 		err := db.beforeConnect(ctx, c)
-		c.DialFunc = noteLimits(c.DialFunc, &limits)
+		c.DialFunc = recordLimits(c.DialFunc, &limits)
 		return err
 	}
 
@@ -66,11 +66,11 @@ func timeLimits(t *testing.T, db *DB) string {
 		t.Fatal(err)
 	}
 	defer pool.Close()
-	_ = pool.Ping(t.Context()) // no host is a database
+	_ = pool.Ping(t.Context()) // always fails, because none of the hosts is a database
 	return strings.Join(limits, ", ")
 }
 
-func noteLimits(dial pgconn.DialFunc, limits *[]string) pgconn.DialFunc {
+func recordLimits(dial pgconn.DialFunc, limits *[]string) pgconn.DialFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
 		c, isAccepted := conn.(*dialedConn)

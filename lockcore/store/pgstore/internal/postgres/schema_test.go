@@ -33,27 +33,27 @@ func TestMigrate(t *testing.T) {
 	for range 4 {
 		gateways.Go(func() {
 			if err := migrate("own", first); err != nil {
-				t.Errorf("several gateways at once: %v", err)
+				t.Errorf("concurrent migration: got %v, want success", err)
 			}
 		})
 	}
 	gateways.Wait()
 	if err := migrate("own", first, second, "nonsense"); !strings.Contains(fmt.Sprint(err), "migration 3 of own") {
-		t.Errorf("a migration that fails: %v", err)
+		t.Errorf("invalid migration: got %v, want an error that names migration 3", err)
 	}
 	if err := errors.Join(migrate("own", first), migrate("own", first, second)); err != nil {
-		t.Errorf("after a failed migration: %v", err)
+		t.Errorf("migrating after a failed migration: got %v, want success", err)
 	}
 	if err := migrate("own", first); !errors.Is(err, ErrNewerSchema) {
-		t.Errorf("an older gateway: %v", err)
+		t.Errorf("migrating as an older gateway: got %v, want ErrNewerSchema", err)
 	}
 
 	server.Exec(t, "ALTER DATABASE postgres OWNER TO postgres; CREATE SCHEMA given AUTHORIZATION gateway")
 	if err := migrate("given", "CREATE TABLE given.a ()"); err != nil {
-		t.Errorf("a schema that the administrator created: %v", err)
+		t.Errorf("migrating a schema that the administrator created: got %v, want success", err)
 	}
 	if err := migrate("other", "SELECT"); !strings.Contains(fmt.Sprint(err), "missing a privilege") {
-		t.Errorf("without the right to create the schema: %v", err)
+		t.Errorf("migrating without permission to create the schema: got %v, want a privilege error", err)
 	}
 }
 
@@ -79,12 +79,12 @@ func TestMigrate_Additions(t *testing.T) {
 		add("usage/002_count.sql", "ALTER TABLE given.days ADD count int"),
 	)
 	if err != nil {
-		t.Fatalf("each is applied once, whatever its name: %v", err)
+		t.Fatalf("applying additions: got %v, want each applied once regardless of name order", err)
 	}
 	server.Exec(t, "SELECT count FROM given.days, given.lines")
 	server.Until(t, "SELECT FROM given.migrations HAVING max(version) = 1")
 	if err := released.Migrate(t.Context(), db); err != nil {
-		t.Errorf("a gateway that doesn't know the additions: %v", err)
+		t.Errorf("migrating as a gateway without the additions: got %v, want success", err)
 	}
 
 	if _, err := server.Connect(t).Exec(t.Context(), "BEGIN; TABLE given.a"); err != nil {
@@ -92,6 +92,6 @@ func TestMigrate_Additions(t *testing.T) {
 	}
 	err = add("usage/003_more.sql", "ALTER TABLE given.a ADD more int")
 	if Code(err) != LockTimeout || !strings.Contains(err.Error(), "addition usage 3 of given") {
-		t.Errorf("an addition that waits for a table, and so blocks its users: %v", err)
+		t.Errorf("altering a table that is in use: got %v, want a lock timeout that names the addition", err)
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// In the middle of a round trip, the session isn't idle, so that timeout doesn't apply.
-func TestCutNetwork_DoesNotKeepRowsLocked(t *testing.T) {
+// A session that is cut off in the middle of a round trip isn't idle, so the idle-in-transaction timeout doesn't end it.
+func TestNetworkPartition_DoesNotKeepRowsLocked(t *testing.T) {
 	t.Parallel()
 	server, project := pgtest.Start(t), uuid.New()
 	cutOff, running := start(t, server.URL()), start(t, server.URL())
@@ -36,16 +36,16 @@ func TestCutNetwork_DoesNotKeepRowsLocked(t *testing.T) {
 		wire.Send(&pgproto3.Parse{Query: "SELECT 'the start of the second round trip'"})
 		must(t, errors.Join(err, wire.Flush()))
 		server.Until(t, "SELECT FROM pg_stat_activity WHERE state = 'active' AND wait_event = 'ClientRead' AND backend_xid IS NOT NULL")
-		if !hasTransactionTimeout { // with it, the server needs no help from TCP
+		if !hasTransactionTimeout { // without transaction_timeout, the server relies on a TCP timeout
 			dropPackets(t, conn.PgConn().Conn())
 		}
 		running.want(lockcore.Extended, project, acquire("key", me))
-		_ = conn.Close(ctx) // the server is gone
+		_ = conn.Close(ctx) // the server has already ended the session
 		return nil
 	}))
 }
 
-// dropPackets makes the system ignore all packets for one connection.
+// dropPackets makes the kernel drop all incoming packets on one connection.
 func dropPackets(t *testing.T, conn net.Conn) {
 	t.Helper()
 	tcp, _ := socket.Unwrap[*net.TCPConn](conn)

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 
-// queue lets one lock token hold a lock, and another wait for it.
+// queue acquires a lock for one owner and adds a second owner to its wait queue.
 func (g gateway) queue(project uuid.UUID, key string) {
 	g.t.Helper()
 	g.want(lockcore.Granted, project, acquire(key, me))
@@ -21,7 +21,7 @@ func (g gateway) queue(project uuid.UUID, key string) {
 	g.want(lockcore.LockHeld, project, poll)
 }
 
-func testLineNeverHindersARelease(t *testing.T, db pgtest.Database) {
+func testQueueNeverBlocksRelease(t *testing.T, db pgtest.Database) {
 	g, project := start(t, db.URL()), uuid.New()
 	g.setNow(storetest.T)
 	g.queue(project, "damaged")
@@ -34,7 +34,7 @@ func testLineNeverHindersARelease(t *testing.T, db pgtest.Database) {
 	wantRows(t, db, "leases", 0)
 }
 
-func testOldLinesArePurged(t *testing.T, db pgtest.Database) {
+func testOldQueuesArePurged(t *testing.T, db pgtest.Database) {
 	g, project := start(t, db.URL()), uuid.New()
 	g.setNow(storetest.T)
 	g.queue(project, "old")
