@@ -14,12 +14,12 @@ func TestLocksTLS(t *testing.T) {
 	}{
 		{"rediss", "rediss", true},
 		{"redis", "rediss", false},
-		{"redis", "", true}, // a mistake, which the store reports
+		{"redis", "", true}, // a misconfiguration, which the store reports
 	} {
 		settings := configs.Settings{RedisTLS: &tls.Config{}}
 		settings.Store.Scheme, settings.AuditHistory.URL.Scheme = c.store, c.history
 		if got := locksTLS(settings) != nil; got != c.want {
-			t.Errorf("%+v: got %t", c, got)
+			t.Errorf("locksTLS for %+v: got TLS settings=%t, want %t", c, got, c.want)
 		}
 	}
 }

@@ -15,9 +15,9 @@ import (
 
 // blockingRun is a Batcher's run function that blocks until open is closed.
 type blockingRun struct {
-	batches []int // their sizes
+	batches []int // initial size of each batch
 	open    chan struct{}
-	joins   map[int64]bool // numbers of the calls that a running batch accepts
+	joins   map[int64]bool // calls that may join a running batch, numbered from 1 in start order
 }
 
 func (r *blockingRun) run(calls []*store.Call, grow store.Grow) {
@@ -28,8 +28,8 @@ func (r *blockingRun) run(calls []*store.Call, grow store.Grow) {
 	}
 }
 
-// testBatcher runs a test in a bubble. start begins a call and returns when it's
-// running or in the queue.
+// testBatcher runs a test in a synctest bubble. The start function begins a call
+// and returns once the call is running or queued.
 func testBatcher(t *testing.T, test func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &blockingRun{open: make(chan struct{})}
@@ -56,7 +56,7 @@ func TestBatcher_GroupsWaitingCalls(t *testing.T) {
 	testBatcher(t, func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
 		results := []<-chan error{start(t.Context())}
 		if len(r.batches) != 1 {
-			t.Fatal("a single call had to wait")
+			t.Fatal("the first call was queued, want it to run immediately")
 		}
 		const waiting = 50
 		for range waiting {
@@ -83,7 +83,7 @@ func TestBatcher_NeverRunsAbandonedCalls(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if err := <-start(ctx); !errors.Is(err, store.ErrNotApplied) {
-			t.Errorf("abandoned in the queue: %v, want %v", err, store.ErrNotApplied)
+			t.Errorf("call abandoned in the queue: got %v, want %v", err, store.ErrNotApplied)
 		}
 		close(r.open)
 		if err := <-running; err != nil {
@@ -98,13 +98,13 @@ func TestBatcher_NeverRunsAbandonedCalls(t *testing.T) {
 	})
 }
 
-func TestBatcher_AbandonedRunningCallIsUnknown(t *testing.T) {
+func TestBatcher_CancelingRunningCallReturnsErrUnknown(t *testing.T) {
 	testBatcher(t, func(t *testing.T, _ *store.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
 		ctx, cancel := context.WithCancel(t.Context())
 		running := start(ctx)
 		cancel()
 		if err := <-running; !errors.Is(err, store.ErrUnknown) {
-			t.Errorf("error %v, want %v", err, store.ErrUnknown)
+			t.Errorf("call canceled while running: got %v, want %v", err, store.ErrUnknown)
 		}
 		close(r.open)
 	})
@@ -115,14 +115,14 @@ func TestBatcher_CloseFinishesRunningCallsOnly(t *testing.T) {
 		running, queued := start(t.Context()), start(t.Context())
 		go b.Close()
 		if err := <-queued; !errors.Is(err, store.ErrNotApplied) {
-			t.Errorf("queued: %v, want %v", err, store.ErrNotApplied)
+			t.Errorf("call queued during Close: got %v, want %v", err, store.ErrNotApplied)
 		}
 		close(r.open)
 		if err := <-running; err != nil {
-			t.Errorf("running: %v", err)
+			t.Errorf("call running during Close: got %v, want it to finish", err)
 		}
 		if err := <-start(t.Context()); !errors.Is(err, store.ErrNotApplied) {
-			t.Errorf("after Close: %v, want %v", err, store.ErrNotApplied)
+			t.Errorf("call after Close: got %v, want %v", err, store.ErrNotApplied)
 		}
 	})
 }
@@ -133,7 +133,7 @@ func TestBatcher_GrowsUpToTheFirstRefusedCall(t *testing.T) {
 		first, second, third, fourth := start(t.Context()), start(t.Context()), start(t.Context()), start(t.Context())
 		close(r.open)
 		if err := errors.Join(<-first, <-second, <-third, <-fourth); err != nil || !slices.Equal(r.batches, []int{1, 2}) || b.Stats().Calls != 4 {
-			t.Errorf("batches began with %v calls, %+v, %v", r.batches, b.Stats(), err)
+			t.Errorf("got initial batch sizes %v, stats %+v, error %v; want [1 2] and 4 calls", r.batches, b.Stats(), err)
 		}
 	})
 }

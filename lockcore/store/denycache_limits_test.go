@@ -14,14 +14,14 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestDenyCache_RemembersAFullWindowOnlyWhereItApplies(t *testing.T) {
+func TestDenyCache_FullWindowRefusesOnlyRequestsItCovers(t *testing.T) {
 	shared := ratelimit.Limit{Scope: ratelimit.Shared, Period: time.Second, Max: 5}
 	perCaller := ratelimit.Limit{Scope: ratelimit.PerCaller, Period: time.Hour, Max: 3}
 	both := ratelimit.NewLimits(shared, perCaller)
 	sharedIsFull, callerIsFull, noneIsFull := ratelimit.NewCounts(5, 1), ratelimit.NewCounts(4, 3), ratelimit.NewCounts(1, 1)
 
 	for name, c := range map[string]struct {
-		refused ratelimit.Counts // the store's counts when it refuses Me, half a second before a window ends
+		refused ratelimit.Counts // the store's counts when it refuses storetest.Me, half a second before a window ends
 		pause   time.Duration
 		caller  uuid.UUID
 		limits  ratelimit.Limits
@@ -72,7 +72,7 @@ func (s *slowProbes) Ping(ctx context.Context) error {
 	return s.fakeStore.Ping(ctx)
 }
 
-func TestCircuitBreaker_IsOpenedByAProbeButNotByTotals(t *testing.T) {
+func TestCircuitBreaker_FailedTotalsCallProbesBeforeOpening(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &slowProbes{}
 		b := store.NewCircuitBreaker(s, 2*time.Second)
@@ -85,7 +85,7 @@ func TestCircuitBreaker_IsOpenedByAProbeButNotByTotals(t *testing.T) {
 
 		time.Sleep(2 * time.Second)
 		if !b.Down() {
-			t.Error("the breaker is still closed, want that the failure has triggered a probe")
+			t.Error("the breaker is still closed, want the failure to trigger a probe that opens it")
 		}
 	})
 }

@@ -17,7 +17,7 @@ import (
 
 func TestDenyCache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const clockOffset = 17 * time.Hour // of the store's clock
+		const clockOffset = 17 * time.Hour // how far ahead the store's clock is
 		f := &fakeStore{decision: func() store.Decision {
 			now := time.Now().Add(clockOffset).UTC()
 			return store.Decision{At: now, Quota: ratelimit.NewResult(false, 20, 20, now)}
@@ -37,7 +37,7 @@ func TestDenyCache(t *testing.T) {
 			}
 		}
 
-		time.Sleep(30500 * time.Millisecond) // a bubble starts at a full minute
+		time.Sleep(30500 * time.Millisecond) // synctest's clock starts on a minute boundary
 		project := uuid.New()
 		first := decide(project, 20)
 		time.Sleep(900 * time.Millisecond)
@@ -49,7 +49,7 @@ func TestDenyCache(t *testing.T) {
 
 		decide(uuid.New(), 20)
 		wantCalls(2, "another project")
-		time.Sleep(29 * time.Second) // what Retry-After said
+		time.Sleep(29 * time.Second) // the Retry-After value
 		decide(project, 20)
 		wantCalls(3, "next window")
 		decide(project, 21)
@@ -57,7 +57,7 @@ func TestDenyCache(t *testing.T) {
 	})
 }
 
-// quotaStore is a Store with a clock that tests can set, and no locks but one.
+// quotaStore is a Store that only enforces a quota. It treats storetest.Me as the lock holder, and tests can shift its clock.
 type quotaStore struct {
 	fakeStore
 	jump   time.Duration
@@ -74,7 +74,7 @@ func (q *quotaStore) Decide(_ context.Context, charge ratelimit.Charge, command 
 	return d, nil
 }
 
-// testExhausted runs a test in a bubble, with a project that has used up its quota.
+// testExhausted runs a test in a synctest bubble, with a project that has used up its quota.
 func testExhausted(t *testing.T, test func(t *testing.T, q *quotaStore, decide func(lockcore.Op, uuid.UUID) bool)) {
 	synctest.Test(t, func(t *testing.T) {
 		q := &quotaStore{}
@@ -87,7 +87,7 @@ func testExhausted(t *testing.T, test func(t *testing.T, q *quotaStore, decide f
 			return d.Quota.Admitted
 		}
 		if !decide(lockcore.Read, uuid.Nil) || decide(lockcore.Read, uuid.Nil) {
-			t.Fatal("want a quota of 1")
+			t.Fatal("with a quota of 1, want the first read admitted and the second refused")
 		}
 		test(t, q, decide)
 	})
@@ -98,12 +98,12 @@ func TestDenyCache_AdmitsAgainAfterClockJump(t *testing.T) {
 		q.jump = time.Minute
 		time.Sleep(time.Second)
 		if !decide(lockcore.Read, uuid.Nil) {
-			t.Error("refused in the new minute")
+			t.Error("a read was refused after the store's clock jumped to the next minute, want it admitted")
 		}
 	})
 }
 
-func TestDenyCache_AsksOnceASecond(t *testing.T) {
+func TestDenyCache_QueriesStoreOncePerSecond(t *testing.T) {
 	testExhausted(t, func(t *testing.T, q *quotaStore, decide func(lockcore.Op, uuid.UUID) bool) {
 		before, _ := q.counts()
 		for range 10_000 {
@@ -129,7 +129,7 @@ func TestDenyCache_LetsHoldersUseTheReserve(t *testing.T) {
 				t.Fatal("refused a renewal by the holder")
 			}
 		}
-		decide(lockcore.Release, storetest.Other) // can succeed even if renewing can't
+		decide(lockcore.Release, storetest.Other) // a release can succeed even when a renewal can't
 		if after, _ := q.counts(); after-before != 7 {
 			t.Errorf("the store was asked %d times, want 7", after-before)
 		}
@@ -143,12 +143,12 @@ func TestDenyCache_SlowsFloodWithNewTokens(t *testing.T) {
 			decide(lockcore.Release, uuid.New())
 		}
 		if took := time.Since(start); took != 4*time.Second {
-			t.Errorf("the flood took %v, want 1000 requests at once and then 1000 a second", took)
+			t.Errorf("the flood took %v, want 1000 requests immediately and then 1000 per second", took)
 		}
 	})
 }
 
-// ruleStore is a Store for one project, in memory.
+// ruleStore is an in-memory Store that applies the real lock and quota rules to one project.
 type ruleStore struct {
 	fakeStore
 	window  ratelimit.Window
@@ -173,7 +173,7 @@ func (s *ruleStore) Decide(_ context.Context, charge ratelimit.Charge, command l
 	return d, nil
 }
 
-func TestDenyCache_RunawayCostsNoHolderItsLock(t *testing.T) {
+func TestDenyCache_HoldersKeepLocksDespiteRunawayClient(t *testing.T) {
 	own := func() uuid.UUID { return storetest.Other }
 	for name, runaway := range map[string]struct {
 		op    lockcore.Op
@@ -195,7 +195,7 @@ func TestDenyCache_RunawayCostsNoHolderItsLock(t *testing.T) {
 			holdersSend := func(op lockcore.Op) {
 				for holder := range 10 {
 					if !owns(op, strconv.Itoa(holder), storetest.Me) {
-						t.Fatalf("the runaway %s: the %v of holder %d failed", name, op, holder)
+						t.Fatalf("while a runaway client %s: the %v by holder %d failed", name, op, holder)
 					}
 				}
 			}
@@ -209,13 +209,13 @@ func TestDenyCache_RunawayCostsNoHolderItsLock(t *testing.T) {
 				holdersSend(lockcore.Renew)
 			}
 			if runaway.key == "own" && !owns(lockcore.Renew, "own", own()) {
-				t.Error("the runaway has lost its own lock")
+				t.Error("the runaway client lost its own lock")
 			}
 		})
 	}
 }
 
-func TestDenyCache_TellsCallersFromTheirProject(t *testing.T) {
+func TestDenyCache_DistinguishesCallerLimitFromProjectLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
 		c := store.NewDenyCache(s)
@@ -227,24 +227,24 @@ func TestDenyCache_TellsCallersFromTheirProject(t *testing.T) {
 			{1, true, false, 1},
 			{1, false, true, 2},
 			{1, false, true, 2},
-			{2, true, false, 3}, // the last request of the project
+			{2, true, false, 3}, // uses up the project's limit
 			{3, false, false, 4},
 			{4, false, false, 4},
 		} {
 			charge := ratelimit.Charge{Counter: ratelimit.Requests, Limit: 2, Caller: uuid.UUID{want.caller}, CallerLimit: 1}
 			d, err := c.Decide(t.Context(), charge, lockcore.Command{})
 			if asked, _ := s.counts(); err != nil || d.Quota.Admitted != want.admitted || d.Quota.OverCallerLimit() != want.overCaller || asked != want.asked {
-				t.Fatalf("request %d: %+v, %v after %d calls of the store; want %+v", i+1, d.Quota, err, asked, want)
+				t.Fatalf("request %d: got %+v, %v after %d store calls; want %+v", i+1, d.Quota, err, asked, want)
 			}
 		}
 	})
 }
 
-func TestDenyCache_RefusesACallersDayUntilMidnight(t *testing.T) {
+func TestDenyCache_RefusesCallerOverDailyLimitUntilMidnight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
 		c := store.NewDenyCache(s)
-		time.Sleep(ratelimit.DayLength - 200*time.Millisecond) // a bubble starts at midnight
+		time.Sleep(ratelimit.DayLength - 200*time.Millisecond) // synctest's clock starts at midnight
 		for _, want := range []struct {
 			name              string
 			pause             time.Duration
@@ -268,13 +268,13 @@ func TestDenyCache_RefusesACallersDayUntilMidnight(t *testing.T) {
 			asked, _ := s.counts()
 			isRight := d.Quota.Admitted == want.admitted && d.Quota.OverCallerDayLimit() == want.overDay && d.Quota.CallerDayUsed == want.today
 			if err != nil || !isRight || asked != want.asked {
-				t.Fatalf("%+v, %v after %d calls of the store; want %+v", d.Quota, err, asked, want)
+				t.Fatalf("Decide: got %+v, %v after %d store calls; want %+v", d.Quota, err, asked, want)
 			}
 		}
 	})
 }
 
-func TestDenyCache_PassesFreePollsOn(t *testing.T) {
+func TestDenyCache_ForwardsUnchargedPollsToStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		isFree := false
 		f := &fakeStore{decision: func() store.Decision {
@@ -292,12 +292,12 @@ func TestDenyCache_PassesFreePollsOn(t *testing.T) {
 		}
 		asksStore(lockcore.Command{})
 		if !asksStore(poll(storetest.Other)) || asksStore(poll(storetest.Other)) {
-			t.Error("the store should decide about a lock token's first poll only")
+			t.Error("want only a lock token's first poll to reach the store")
 		}
 		isFree = true
 		first, second := asksStore(poll(storetest.Me)), asksStore(poll(storetest.Me))
 		if !first || !second || asksStore(lockcore.Command{}) {
-			t.Error("free polls should pass, and the refusal of other requests should stay")
+			t.Error("want uncharged polls to reach the store, and other requests to still be refused from the cache")
 		}
 
 		isFree = false
@@ -308,12 +308,12 @@ func TestDenyCache_PassesFreePollsOn(t *testing.T) {
 		flooded := time.Now()
 		asksStore(lockcore.Command{Op: lockcore.Renew, Owner: storetest.Me})
 		if flooded.Sub(start) < 99*time.Millisecond || time.Since(flooded) > 0 {
-			t.Errorf("a flood of polls took %v, and a renewal then %v", flooded.Sub(start), time.Since(flooded))
+			t.Errorf("a flood of polls took %v and the next renewal took %v; want at least 99ms and no delay", flooded.Sub(start), time.Since(flooded))
 		}
 	})
 }
 
-// A waiter can get its lock while the quota is used up, at any gateway. An earlier refusal of its token is then outdated.
+// A waiter can be granted its lock through any gateway while the quota is used up. A cached refusal of its token is then stale.
 func TestDenyCache_RefusedTokenCanBecomeHolder(t *testing.T) {
 	for _, op := range []lockcore.Op{lockcore.Renew, lockcore.Release} {
 		synctest.Test(t, func(t *testing.T) {

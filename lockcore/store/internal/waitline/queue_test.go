@@ -40,7 +40,7 @@ func randomCommand(random *rand.Rand, workers int) lockcore.Command {
 	return c
 }
 
-func TestQueue_DecidesAsIfEachCommandWereStored(t *testing.T) {
+func TestQueue_BatchedResultsMatchUnbatchedServe(t *testing.T) {
 	for _, workers := range []int{1, 5, 4 * maxPlaces} {
 		random := rand.New(rand.NewPCG(1, 0))
 		now := time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)

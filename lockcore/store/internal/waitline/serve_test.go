@@ -8,9 +8,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// storetest has the cases of the rule, which it runs on every store.
+// The test cases for the queueing rules are in storetest, which runs them against every store.
 
-func TestCountWaiters_ReadsEachLineOnce(t *testing.T) {
+func TestCountWaiters_ReadsEachQueueOnce(t *testing.T) {
 	locks := []store.Lock{{Key: "a.slot-1"}, {Key: "a.slot-1x"}, {Key: "a.slot-2"}}
 	var read []string
 	recordOf := func(name string) string {
@@ -20,6 +20,6 @@ func TestCountWaiters_ReadsEachLineOnce(t *testing.T) {
 
 	CountWaiters(locks, recordOf, time.Now())
 	if want := []string{NameOf("a.slot-1"), NameOf("a.slot-1x")}; !slices.Equal(read, want) {
-		t.Errorf("for two slots and a plain lock, it read the lines %q, want %q", read, want)
+		t.Errorf("for two slots and a plain lock, CountWaiters read the queues %q, want %q", read, want)
 	}
 }
