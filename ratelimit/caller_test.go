@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// storetest.RunOptional has the other cases, for Go and Lua.
+// The other TakeCaller cases are in storetest.RunOptional, which covers both the Go and Lua implementations.
 func TestTakeCaller_CountsABoundedNumberOfCallers(t *testing.T) {
 	charge := ratelimit.Charge{Limit: 10, CallerLimit: 2}
 	take := func(project, caller ratelimit.Window) (ratelimit.Windows, ratelimit.Result) {
@@ -24,7 +24,7 @@ func TestTakeCaller_CountsABoundedNumberOfCallers(t *testing.T) {
 	}
 }
 
-func TestTakeCaller_TakesSpaceOnlyFromTheSameScopeAndPeriod(t *testing.T) {
+func TestTakeCaller_TracksCallerCapacityPerScopeAndPeriod(t *testing.T) {
 	charge := ratelimit.Charge{CallerLimit: 9, Limits: ratelimit.NewLimits(
 		ratelimit.Limit{Scope: ratelimit.PerCaller, Period: time.Minute, Max: 9},
 		ratelimit.Limit{Scope: ratelimit.PerCaller, Period: time.Hour, Max: 9},
@@ -40,11 +40,11 @@ func TestTakeCaller_TakesSpaceOnlyFromTheSameScopeAndPeriod(t *testing.T) {
 func TestTakeCaller_CountsOnlyTheLimitsThatApply(t *testing.T) {
 	charge := ratelimit.Charge{Limits: ratelimit.NewLimits(ratelimit.Limit{Period: time.Hour, Max: 9})}
 	if w, got := ratelimit.TakeCaller(ratelimit.Windows{}, charge, false, storetest.T); got.Counts.Len() > 0 || w.Project.Callers > 0 {
-		t.Errorf("in a store that ignores further limits: got %d counts and %d callers, want none", got.Counts.Len(), w.Project.Callers)
+		t.Errorf("in a store that ignores additional limits: got %d counts and %d callers, want none", got.Counts.Len(), w.Project.Callers)
 	}
 }
 
-func TestOverCallerLimit_IsOnlyForARefusalByTheCallersLimits(t *testing.T) {
+func TestOverCallerLimit_IsTrueOnlyWhenRefusedByCallerLimit(t *testing.T) {
 	for result, want := range map[ratelimit.Result]bool{
 		{CallerLimit: 2, CallerUsed: 2}:                       true,
 		{CallerLimit: 2, CallerUsed: 1}:                       false,
@@ -65,11 +65,11 @@ func TestCharge_ReportsItsKindsOfLimits(t *testing.T) {
 		charge              ratelimit.Charge
 		hasWindows, isPlain bool
 	}{
-		"the project's minute": {ratelimit.Charge{Limit: 9}, true, true},
-		"a caller's minute":    {ratelimit.Charge{CallerLimit: 9}, true, false},
-		"a caller's day":       {ratelimit.Charge{CallerDayLimit: 9}, true, false},
-		"an hour":              {ratelimit.Charge{Limits: hourly}, true, false},
-		"totals":               {ratelimit.Charge{Totals: &ratelimit.Totals{}}, false, false},
+		"project per-minute limit": {ratelimit.Charge{Limit: 9}, true, true},
+		"caller per-minute limit":  {ratelimit.Charge{CallerLimit: 9}, true, false},
+		"caller daily limit":       {ratelimit.Charge{CallerDayLimit: 9}, true, false},
+		"hourly limit":             {ratelimit.Charge{Limits: hourly}, true, false},
+		"totals":                   {ratelimit.Charge{Totals: &ratelimit.Totals{}}, false, false},
 	} {
 		if c.charge.HasWindows() != c.hasWindows || c.charge.IsPlain() != c.isPlain {
 			t.Errorf("%s: has windows: %t, is plain: %t; want %t and %t", name, c.charge.HasWindows(), c.charge.IsPlain(), c.hasWindows, c.isPlain)

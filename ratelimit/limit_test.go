@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestLimit_CountsFewerCallersOnlyBeyondAnHour(t *testing.T) {
+func TestLimit_TracksFewerCallersForPeriodsOverAnHour(t *testing.T) {
 	for period, want := range map[time.Duration]int64{
 		time.Minute:      100_000,
 		time.Hour:        100_000,

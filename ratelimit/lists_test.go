@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestCounts_AreUnknownBeyondTheList(t *testing.T) {
+func TestCounts_AtReturnsUnknownPastTheEnd(t *testing.T) {
 	counts := ratelimit.NewCounts(7, 0)
 	for i, want := range []int64{7, 0, ratelimit.Unknown, ratelimit.Unknown} {
 		if got := counts.At(i); got != want {
@@ -18,11 +18,11 @@ func TestCounts_AreUnknownBeyondTheList(t *testing.T) {
 
 func TestNewLimits_PanicsIfALimitIsInvalid(t *testing.T) {
 	for name, limit := range map[string]ratelimit.Limit{
-		"no requests":                        {Period: time.Second},
-		"a negative period":                  {Period: -time.Second, Max: 1},
-		"a fraction of a second":             {Period: 1500 * time.Millisecond, Max: 1},
-		"a period that doesn't divide a day": {Period: 7 * time.Second, Max: 1},
-		"an hour in a caller's minute":       {Scope: ratelimit.AsCaller, Period: time.Hour, Max: 1},
+		"no requests":                          {Period: time.Second},
+		"a negative period":                    {Period: -time.Second, Max: 1},
+		"a fraction of a second":               {Period: 1500 * time.Millisecond, Max: 1},
+		"a period that doesn't divide a day":   {Period: 7 * time.Second, Max: 1},
+		"AsCaller scope with an hourly period": {Scope: ratelimit.AsCaller, Period: time.Hour, Max: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			defer func() { _ = recover() }()

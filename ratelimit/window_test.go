@@ -15,10 +15,10 @@ func TestTake(t *testing.T) {
 			want := ratelimit.NewResult(c.Admitted, c.Charge.Limit, c.Used, c.Now)
 			want.Ahead = c.Ahead
 			if result != want {
-				t.Errorf("result %+v, want %+v", result, want)
+				t.Errorf("Take: got result %+v, want %+v", result, want)
 			}
 			if after != c.After {
-				t.Errorf("window after %+v, want %+v", after, c.After)
+				t.Errorf("Take: got new window %+v, want %+v", after, c.After)
 			}
 		})
 	}
@@ -47,7 +47,7 @@ func TestRetryAfter_ReachesTheNextWindow(t *testing.T) {
 	}
 }
 
-func TestRemaining_IsWhatIsLeftOfTheLimit(t *testing.T) {
+func TestRemaining_IsLimitMinusUsedButNeverNegative(t *testing.T) {
 	for used, want := range map[int64]int64{0: 20, 19: 1, 20: 0, 30: 0} {
 		if got := (ratelimit.Result{Limit: 20, Used: used}).Remaining(); got != want {
 			t.Errorf("after %d of 20 requests, %d remain, want %d", used, got, want)
@@ -57,6 +57,6 @@ func TestRemaining_IsWhatIsLeftOfTheLimit(t *testing.T) {
 
 func TestCeilSeconds_IsAtLeastOne(t *testing.T) {
 	if got := ratelimit.CeilSeconds(0); got != 1 {
-		t.Errorf("a wait that is over has the Retry-After %d, want 1", got)
+		t.Errorf("CeilSeconds(0) = %d, want 1", got)
 	}
 }
