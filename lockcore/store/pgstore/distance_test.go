@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// distantRoundTrip is a round-trip time just long enough for a server to count as distant.
+// distantRoundTrip is a round-trip time long enough for a server to count as distant.
 const distantRoundTrip = 30 * time.Millisecond
 
 func startDistant(t *testing.T, db pgtest.Database) gateway {
@@ -132,7 +132,7 @@ func testContentionIsNotAnOutage(t *testing.T, db pgtest.Database) {
 
 		blamesGateways := errors.Is(err, store.ErrIsolated) && strings.Contains(err.Error(), "docs/regions.md")
 		if blamesGateways != hasCommitted || (pingErr == nil) != hasCommitted {
-			t.Errorf("with a contended commit=%t: Decide returned %v and Ping %v; want ErrIsolated and nil only after such a commit", hasCommitted, err, pingErr)
+			t.Errorf("another transaction committed: %t; Decide returned %v and Ping %v; want ErrIsolated and nil if and only if one did", hasCommitted, err, pingErr)
 		}
 	}
 }
@@ -185,7 +185,7 @@ func testDistantProbe(t *testing.T, db pgtest.Database) {
 	must(t, g.Ping(t.Context()))
 	db.Until(t, "SELECT WHERE NOT EXISTS (SELECT FROM gateway_locks.leases)")
 
-	// A probe releases its lease in the background. If the release fails, a later probe reports it.
+	// A probe of a distant server releases its lease in the background. If the release fails, a later probe reports it.
 	db.Exec(t, "REVOKE DELETE ON gateway_locks.leases FROM gateway")
 	must(t, g.Ping(t.Context()))
 	testkit.Eventually(t, "a probe reports the refused release", func() bool {
