@@ -10,14 +10,14 @@ import (
 	"time"
 )
 
-// addressRoute is what the judge knows about a route.
+// addressRoute is what the checker knows about a route.
 type addressRoute struct {
 	path, auth string
 	limit      int    // 0 for none
-	setBy      string // the route whose count it shares
+	setBy      string // path of the route whose counter it shares
 }
 
-// drawAddressRoutes returns three routes, each below the one before it, and their policy.
+// drawAddressRoutes returns three nested routes with random settings, and the policy that defines them.
 func drawAddressRoutes(random *rand.Rand) (routes []addressRoute, policy string) {
 	policy = "default: {caller_requests_per_minute: " + draw(random, "2", "1000") + "}\nroutes:\n"
 	var r addressRoute
@@ -36,9 +36,9 @@ func drawAddressRoutes(random *rand.Rand) (routes []addressRoute, policy string)
 	return routes, policy
 }
 
-// The promise: a gateway forwards at most N requests of an address in each minute of its clock, and refuses none below
-// that. No stranger reaches the store. The judge counts what is forwarded.
-func TestAddressLimit_ForwardsExactlyItsNumber(t *testing.T) {
+// The guarantee: a gateway forwards at most N requests per address in each minute of its clock, and refuses none below
+// that limit. Requests without a project never reach the store. The checker counts the forwarded requests.
+func TestAddressLimit_ForwardsExactlyUpToTheLimit(t *testing.T) {
 	t.Parallel()
 	steady := [][]string{{"192.0.2.1"}, {"192.0.2.2", "::ffff:192.0.2.2"}, {"2001:db8::1", "2001:db8::2"}} // the addresses of each client
 	refusals := 0
@@ -47,7 +47,7 @@ func TestAddressLimit_ForwardsExactlyItsNumber(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 82))
 			routes, policy := drawAddressRoutes(random)
-			g := newLimited(t, policy)
+			g := newLimitedGateway(t, policy)
 			g.counts.isDown = random.IntN(4) == 0
 			var askedStore bool
 			g.counts.onCall = func() { askedStore = true }
@@ -76,12 +76,12 @@ func TestAddressLimit_ForwardsExactlyItsNumber(t *testing.T) {
 				isRefused := got.event.Limit == "ip_requests_per_minute"
 				hasProject := kind == "visitor" || kind == "service"
 
-				story := fmt.Sprintf("seed %d with\n%s%+v got %d %q after %d of %d", seed, policy, sent, got.status, got.text, forwarded[count], limit)
+				details := fmt.Sprintf("seed %d with\n%s%+v got %d %q after %d of %d", seed, policy, sent, got.status, got.text, forwarded[count], limit)
 				switch {
 				case got.status != http.StatusUnauthorized && isRefused != isUsedUp:
-					t.Fatalf("%s; want a refusal exactly when the limit is used up", story)
+					t.Fatalf("%s; want a refusal exactly when the limit is used up", details)
 				case askedStore && (isRefused || !hasProject):
-					t.Fatalf("%s, and it has reached the store", story)
+					t.Fatalf("%s; it reached the store, want no store call", details)
 				case isRefused:
 					refusals++
 				case got.status == http.StatusOK && limit > 0:
@@ -97,7 +97,7 @@ func TestAddressLimit_ForwardsExactlyItsNumber(t *testing.T) {
 }
 
 func TestAddressLimit_WarnsHourlyAboutAProxy(t *testing.T) {
-	inBubble(t, "routes: {/: {auth: off, ip_requests_per_minute: 1}}", func(t *testing.T, g *limited) {
+	inBubble(t, "routes: {/: {auth: off, ip_requests_per_minute: 1}}", func(t *testing.T, g *limitedGateway) {
 		for _, step := range []struct {
 			after time.Duration
 			from  string

@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// openStore admits every request at once, as a block does.
+// openStore admits every request immediately, as if it had been counted in advance in a block.
 type openStore struct {
 	store.Store
 	now time.Time

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestDeadlines_GiveEachRequestItsTime(t *testing.T) {
+func TestDeadlines_SharedContextExpiresOnTimeForEachRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var shared deadlines
 		for range 100 {
@@ -15,7 +15,7 @@ func TestDeadlines_GiveEachRequestItsTime(t *testing.T) {
 			go func() {
 				<-ctx.Done()
 				if took := time.Since(start); took < 990*time.Millisecond || took > time.Second {
-					t.Errorf("a timeout of 1s ended after %v", took)
+					t.Errorf("a timeout of 1s expired after %v, want 990ms to 1s", took)
 				}
 			}()
 			time.Sleep(3 * time.Millisecond)

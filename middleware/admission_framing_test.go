@@ -49,7 +49,7 @@ func TestFraming_RejectsAmbiguousRequests(t *testing.T) {
 			continue
 		}
 		if _, got := inspect(&h); !errors.Is(got, c.want) {
-			t.Errorf("%s %q: %v, want %v", c.line, c.headers, got, c.want)
+			t.Errorf("inspecting %s %q: got error %v, want %v", c.line, c.headers, got, c.want)
 		}
 	}
 }
@@ -61,6 +61,6 @@ func TestFraming_DoesNotAllocate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n := testing.AllocsPerRun(100, func() { _, _ = inspect(&h) }); n > 0 {
-		t.Errorf("%v allocations", n)
+		t.Errorf("inspecting a request: got %v allocations, want 0", n)
 	}
 }

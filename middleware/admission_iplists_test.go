@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// useList gives the fixture a policy, in which PROJECT stands for the id of its project.
+// useList sets the fixture's policy. PROJECT in the text is replaced with the fixture's project ID.
 func (f *fixture) useList(text string) {
 	f.t.Helper()
 	parsed, err := policy.Parse("p", []byte(strings.ReplaceAll(text, "PROJECT", f.project.String())))
@@ -26,7 +26,7 @@ func (f *fixture) useList(text string) {
 	f.locks.Policy = func() *policy.Policy { return parsed }
 }
 
-func TestIPLists_SpareOnlyHoldersAndTheConsole(t *testing.T) {
+func TestIPLists_ExemptOnlyRenewalsReleasesAndTheConsole(t *testing.T) {
 	for _, list := range []string{"blocked_ips: [0.0.0.0/0]", "projects: {PROJECT: {allowed_ips: [192.0.2.1]}}"} {
 		decisions := 0
 		f := newFixture(t, func() (store.Decision, error) {
@@ -35,7 +35,7 @@ func TestIPLists_SpareOnlyHoldersAndTheConsole(t *testing.T) {
 		})
 		f.useList(list)
 
-		for line, isSpared := range map[string]bool{
+		for line, isExempt := range map[string]bool{
 			"PATCH /locks/a/lease": true, "DELETE /locks/a/lease": true,
 			"POST /locks/a/lease": false, "PUT /locks/a/lease": false, "DELETE /locks/a": false, "DELETE /locks/a/job": false,
 			"GET /locks/a": false, "GET /locks": false,
@@ -43,8 +43,8 @@ func TestIPLists_SpareOnlyHoldersAndTheConsole(t *testing.T) {
 			decisions = 0
 			method, path, _ := strings.Cut(line, " ")
 			response, _ := f.send(method, path, `{"ttl_seconds": 5}`)
-			if isRefused := response.StatusCode == http.StatusForbidden; isRefused == isSpared || (decisions > 0) != isSpared {
-				t.Errorf("%s: %s got %d after %d calls of the store; want it spared: %t", list, line, response.StatusCode, decisions, isSpared)
+			if isRefused := response.StatusCode == http.StatusForbidden; isRefused == isExempt || (decisions > 0) != isExempt {
+				t.Errorf("%s: %s got %d after %d store calls; want exempt: %t", list, line, response.StatusCode, decisions, isExempt)
 			}
 		}
 

@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// outsideStore lets a bubble use a real store, whose goroutines and timers have to stay outside.
+// outsideStore lets a synctest bubble use a real store, whose goroutines and timers must stay outside the bubble.
 type outsideStore struct {
 	store.Store
 	calls chan func()
@@ -48,7 +48,7 @@ func (o outsideStore) Decide(_ context.Context, charge ratelimit.Charge, command
 // Close leaves the store open for the next bubble.
 func (outsideStore) Close() error { return nil }
 
-// This is the scene of the judge for bills that needs another clock. Three gateways count in one Redis.
+// This scenario belongs with the billing checker in e2e, but it needs a fake clock. Three gateways share one Redis.
 func TestTotals_AreExactAcrossMidnight(t *testing.T) {
 	server := redistest.Start(t, "--appendonly", "no")
 	redis, err := redisstore.RateLimitsAt(redisstore.Config{URL: server.URL()})(store.Options{Timeout: time.Minute})
@@ -59,29 +59,30 @@ func TestTotals_AreExactAcrossMidnight(t *testing.T) {
 	shared := newOutsideStore(t, redis)
 
 	for _, field := range []string{"requests_per_day", "requests_per_month", "credits_per_day", "credits_per_month"} {
-		// The clients need less than a second for a quota. So the old one is either used up, or in use at midnight.
+		// The clients use up a quota in under a second. Depending on the lead, the old quota is used up or still in use at midnight.
 		for lead, usesUpOld := range map[time.Duration]bool{2 * time.Second: true, 50 * time.Millisecond: false} {
 			server.Client(t).FlushAll(t.Context())
 			synctest.Test(t, func(t *testing.T) {
 				const quota = 40
 				before, after := spendAroundMidnight(t, shared, fmt.Sprint(field, ": ", quota), lead)
 				if before == 0 || before > quota || (usesUpOld && before < quota) || after != quota {
-					t.Errorf("%s: the API has served %d in the last %v of a period, and %d in the next; the quota is %d", field, before, lead, after, quota)
+					t.Errorf("%s: the API served %d requests in the last %v of a period, and %d in the next; the quota is %d", field, before, lead, after, quota)
 				}
 			})
 		}
 	}
 }
 
-// spendAroundMidnight lets clients send requests until just after the start of a billing day. It returns the API's tallies.
+// spendAroundMidnight sends requests from lead before the start of a billing day until just after it. It returns the
+// number of requests that the API served in each period.
 func spendAroundMidnight(t *testing.T, shared store.Store, quota string, lead time.Duration) (before, after int64) {
 	midnight := time.Date(2000, time.January, 17, 0, 0, 0, 0, time.UTC)
 	time.Sleep(time.Until(midnight) - lead)
 
-	var gateways []*limited
+	var gateways []*limitedGateway
 	sums := usage.InMemory()
 	for range 3 {
-		g := newLimited(t, "default: {billing_day: 17, "+quota+"}\nroutes: {/a: {auth: required, cost: 1}}")
+		g := newLimitedGateway(t, "default: {billing_day: 17, "+quota+"}\nroutes: {/a: {auth: required, cost: 1}}")
 		g.keepTotalsIn(shared)
 		g.storage = sums
 		g.sleep(0) // restarts its meter with that storage

@@ -15,10 +15,10 @@ import (
 )
 
 // totalsStore adds a model of Redis's totals to a clockStore, because Redis can't follow a fake clock. Several requests and
-// gateways may use it at once.
+// gateways may use it concurrently.
 type totalsStore struct {
 	*clockStore
-	admissionTakes, refusalTakes time.Duration // how long these replies travel
+	admissionTakes, refusalTakes time.Duration // latency of a reply that admits or refuses a request
 
 	mu     sync.Mutex
 	totals map[ratelimit.Total]*modelTotal
@@ -29,13 +29,13 @@ type modelTotal struct {
 	used     int64
 	reserved map[int64]int64 // by expiry
 
-	bucket  creditbucket.Limit // zero for the other two
+	bucket  creditbucket.Limit // zero for a quota or permits
 	lacking float64
 	at      time.Time
 }
 
-// keepModelTotals lets the gateway count in a new totalsStore.
-func (g *limited) keepModelTotals() *totalsStore {
+// keepModelTotals makes the gateway use a new totalsStore.
+func (g *limitedGateway) keepModelTotals() *totalsStore {
 	s := &totalsStore{clockStore: g.counts, totals: map[ratelimit.Total]*modelTotal{}}
 	g.keepTotalsIn(s)
 	return s
@@ -93,7 +93,7 @@ func (s *totalsStore) decide(ctx context.Context, charge ratelimit.Charge, comma
 	return d, err
 }
 
-// refuse returns the counts of a charge's windows, and leaves them as they are.
+// refuse returns a refusal with the current counts of the charge's windows, without changing them.
 func (s *totalsStore) refuse(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	scratch := *s.clockStore
 	scratch.callers = maps.Clone(s.callers)
@@ -116,7 +116,7 @@ func (s *totalsStore) refuse(ctx context.Context, charge ratelimit.Charge, comma
 	return d, err
 }
 
-// total returns the total of a share, as it is now.
+// total returns the model for share, after expiring its reservations and refilling its bucket.
 func (s *totalsStore) total(share ratelimit.Total) *modelTotal {
 	key := ratelimit.Total{Name: share.Name, Start: share.Start.UTC(), Level: share.Level}
 	total := s.totals[key]
@@ -170,7 +170,7 @@ func (t *modelTotal) end(e ratelimit.End) {
 	t.used += min(e.Used, found)
 }
 
-// report returns the total's entries in a result. For a bucket, they're whole credits and millionths.
+// report returns the total's values for Result.Taken and Result.Reserved. For a bucket, they're whole credits and millionths.
 func (t *modelTotal) report() (taken, reserved int64) {
 	if t.isBucket() {
 		whole, fraction := math.Modf(t.lacking)

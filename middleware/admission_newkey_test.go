@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// withStaleKeySet returns credentials whose key set could be fetched only once, so that any other key may be new.
+// withStaleKeySet returns a credential cache whose key set can be fetched only once, so any unknown key might be new.
 func withStaleKeySet(t *testing.T, now func() time.Time) *auth.Cache {
 	var fetches atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -51,11 +51,11 @@ func withUnknownKey(claims string) string {
 	return encode(`{"alg":"EdDSA","kid":"made-up"}`) + "." + encode(claims) + "." + encode(strings.Repeat("x", 64))
 }
 
-func TestNewKey_OnlySoManyRenewalsWaitForIt(t *testing.T) {
+func TestNewKey_LimitsRenewalsWaitingForTheKeySet(t *testing.T) {
 	var attempts atomic.Int64
 	credentials := withStaleKeySet(t, func() time.Time {
 		if attempts.Add(1) > 1000 {
-			return time.Now().AddDate(1, 0, 0) // expires the token, because a busy loop would stop the test's clock for ever
+			return time.Now().AddDate(1, 0, 0) // expires the token, because a busy loop would stop the test's clock forever
 		}
 		return time.Now()
 	})
@@ -78,8 +78,8 @@ func TestNewKey_OnlySoManyRenewalsWaitForIt(t *testing.T) {
 	}{
 		"the last renewal that may wait":  {"PATCH", pipe(), maxAwaitingKeys - 1, time.Hour, 503, renewPatience},
 		"one renewal too many":            {"PATCH", pipe(), maxAwaitingKeys, time.Hour, 503, 0},
-		"the first at a full listener":    {"PATCH", lastPlace(), 0, time.Hour, 503, renewPatience},
-		"one too many at a full listener": {"PATCH", lastPlace(), max(1, maxAwaitingKeys/8), time.Hour, 503, 0},
+		"the first at a full listener":    {"PATCH", connAtCapacity(), 0, time.Hour, 503, renewPatience},
+		"one too many at a full listener": {"PATCH", connAtCapacity(), max(1, maxAwaitingKeys/8), time.Hour, 503, 0},
 		"a client that has disconnected":  {"PATCH", closed, 0, time.Hour, 503, 0},
 		"a token that expires meanwhile":  {"PATCH", pipe(), 0, time.Second, 401, time.Second},
 		"an acquire":                      {"POST", pipe(), 0, time.Hour, 503, 0},

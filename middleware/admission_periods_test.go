@@ -15,11 +15,11 @@ routes:
   /export: {auth: required, limit_groups: heavy}
   /report: {auth: required, limit_groups: heavy, billable: false}`
 
-// want checks a reply's status, and pairs of a header's name and its value.
+// want checks a reply's status and headers, which are given as name-value pairs.
 func (got reply) want(t *testing.T, status int, headers ...string) {
 	t.Helper()
 	if got.status != status {
-		t.Errorf("got %d %q, want %d", got.status, got.text, status)
+		t.Errorf("request got status %d %q, want %d", got.status, got.text, status)
 	}
 	for pair := range slices.Chunk(headers, 2) {
 		if value := got.header.Get(pair[0]); value != pair[1] {
@@ -28,10 +28,10 @@ func (got reply) want(t *testing.T, status int, headers ...string) {
 	}
 }
 
-func TestWindows_AreCountedInOneCallAndListed(t *testing.T) {
+func TestWindows_AreCountedInOneStoreCallAndListedInHeaders(t *testing.T) {
 	const policy = `default: {requests_per_minute: 50, requests_per_hour: 40, caller_requests_per_10s: 30, requests_per_month: 99, used_up_status: 402,
   routes: {/export: {caller_requests_per_15m: 20}, heavy: {requests_per_day: 2}}}` + windowRoutes
-	inBubble(t, policy, func(t *testing.T, g *limited) {
+	inBubble(t, policy, func(t *testing.T, g *limitedGateway) {
 		calls := 0
 		g.counts.onCall = func() { calls++ }
 		g.send(call{sender: "visitor 192.0.2.1", path: "/export"}).want(t, http.StatusOK, "X-RateLimit-Limit", "2", "RateLimit",
@@ -47,8 +47,8 @@ func TestWindows_AreCountedInOneCallAndListed(t *testing.T) {
 	})
 }
 
-func TestWindows_EventNamesOnlyAGroupThatHasRefused(t *testing.T) {
-	inBubble(t, "default: {routes: {/a: {requests_per_hour: 1}, heavy: {requests_per_hour: 1}}}"+windowRoutes, func(t *testing.T, g *limited) {
+func TestWindows_AuditEventNamesGroupOnlyIfItsLimitRefused(t *testing.T) {
+	inBubble(t, "default: {routes: {/a: {requests_per_hour: 1}, heavy: {requests_per_hour: 1}}}"+windowRoutes, func(t *testing.T, g *limitedGateway) {
 		for path, want := range map[string]string{"/export": "heavy", "/a": ""} {
 			sent := call{sender: "service", path: path}
 			g.send(sent)
@@ -59,8 +59,8 @@ func TestWindows_EventNamesOnlyAGroupThatHasRefused(t *testing.T) {
 	})
 }
 
-func TestWindows_RetryAfterCoversTheOneThatEndsLast(t *testing.T) {
-	inBubble(t, "default: {requests_per_40s: 1, requests_per_minute: 1, requests_per_90s: 1}"+windowRoutes, func(t *testing.T, g *limited) {
+func TestWindows_RetryAfterCoversTheWindowThatEndsLast(t *testing.T) {
+	inBubble(t, "default: {requests_per_40s: 1, requests_per_minute: 1, requests_per_90s: 1}"+windowRoutes, func(t *testing.T, g *limitedGateway) {
 		sent := call{sender: "service", path: "/a"}
 		time.Sleep(170 * time.Second) // the shortest window ends at 200, and the others at 180
 		g.send(sent)
@@ -73,7 +73,7 @@ func TestWindows_RetryAfterCoversTheOneThatEndsLast(t *testing.T) {
 }
 
 func TestWindows_CountFencedRequests(t *testing.T) {
-	inBubble(t, "default: {requests_per_hour: 3}"+windowRoutes, func(t *testing.T, g *limited) {
+	inBubble(t, "default: {requests_per_hour: 3}"+windowRoutes, func(t *testing.T, g *limitedGateway) {
 		g.send(call{sender: "service", path: "/a", isFenced: true}).want(t, http.StatusOK, "X-RateLimit-Remaining", "2")
 		if got := g.admitted(5, call{sender: "service", path: "/open", isFenced: true}); got != 2 {
 			t.Errorf("%d more fenced requests were admitted on a route without auth, want 2", got)
@@ -81,10 +81,10 @@ func TestWindows_CountFencedRequests(t *testing.T) {
 	})
 }
 
-func TestWindows_FollowWhenStoreUnavailable(t *testing.T) {
+func TestWindows_HonorTheWhenStoreUnavailableSetting(t *testing.T) {
 	for setting, want := range map[string]int{"": http.StatusOK, ", when_store_unavailable: refuse": http.StatusServiceUnavailable} {
 		t.Run(setting, func(t *testing.T) {
-			inBubble(t, "default: {requests_per_hour: 3"+setting+"}"+windowRoutes, func(t *testing.T, g *limited) {
+			inBubble(t, "default: {requests_per_hour: 3"+setting+"}"+windowRoutes, func(t *testing.T, g *limitedGateway) {
 				g.counts.isDown = true
 				g.send(call{sender: "service", path: "/a"}).want(t, want)
 			})
@@ -93,13 +93,13 @@ func TestWindows_FollowWhenStoreUnavailable(t *testing.T) {
 }
 
 func TestWindows_WarnAboutUncountedCallers(t *testing.T) {
-	inBubble(t, "default: {caller_requests_per_second: 1, requests_per_hour: 3}"+windowRoutes, func(t *testing.T, g *limited) {
+	inBubble(t, "default: {caller_requests_per_second: 1, requests_per_hour: 3}"+windowRoutes, func(t *testing.T, g *limitedGateway) {
 		g.counts.space = 0
 		got := g.admitted(5, call{sender: "visitor 192.0.2.1", path: "/a"})
 
 		const warning = "limit=caller_requests_per_second max_callers=100000"
 		if got != 3 || strings.Count(g.log.String(), warning) != 1 {
-			t.Errorf("a full store has admitted %d requests with the log %q, want the project's 3, and %q once", got, &g.log, warning)
+			t.Errorf("a full store admitted %d requests and logged %q, want the project's 3, and %q once", got, &g.log, warning)
 		}
 	})
 }
@@ -108,14 +108,14 @@ func TestRouteLimit_RefusalsDoNotCountForTheCaller(t *testing.T) {
 	for name, more := range map[string]string{"alone": "", "with a small bucket": ", requests_per_minute: 60, burst: 1"} {
 		t.Run(name, func(t *testing.T) {
 			policy := "default: {caller_requests_per_day: 5, routes: {/a: {requests_per_minute: 1}}" + more + "}" + windowRoutes
-			inBubble(t, policy, func(t *testing.T, g *limited) {
+			inBubble(t, policy, func(t *testing.T, g *limitedGateway) {
 				admitted := 0
 				for range 6 {
 					admitted += g.admitted(5, call{sender: "visitor 192.0.2.1", path: "/a"})
 					time.Sleep(time.Minute)
 				}
 				if admitted != 5 {
-					t.Errorf("%d requests were admitted in six minutes, want all 5 of the caller's day", admitted)
+					t.Errorf("%d requests were admitted in six minutes, want the caller's daily limit of 5", admitted)
 				}
 			})
 		})

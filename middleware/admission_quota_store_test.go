@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestPermit_LimitsARouteInAStoreThatIgnoresLists(t *testing.T) {
+func TestPermit_EnforcesRouteLimitWhenStoreIgnoresLimitLists(t *testing.T) {
 	counts := &windowStore{callers: map[uuid.UUID]ratelimit.Window{}}
 	a := &Admission{Store: counts}
 	user := func(id string) auth.Principal {
@@ -21,13 +21,13 @@ func TestPermit_LimitsARouteInAStoreThatIgnoresLists(t *testing.T) {
 	scrape, search := quota.Terms{Route: "/scrape", PerMinute: 3}, quota.Terms{Route: "/search", PerMinute: 3}
 	const overRoute = "The project has used all 3 requests for this minute on the route /scrape."
 
-	// The project has 6 requests a minute, and each user 2.
+	// The project may send 6 requests per minute, and each user 2.
 	for _, row := range []struct {
 		name            string
 		who             auth.Principal
 		route           quota.Terms
 		header, refusal string
-		counted         int64 // the project's requests afterwards
+		counted         int64 // the project's counter after the request
 	}{
 		{"the user's limit is tighter", user("1"), scrape, `"caller";r=1`, "", 1},
 		{"the same user", user("1"), scrape, `"caller";r=0`, "", 2},
@@ -57,6 +57,6 @@ func TestPermit_LimitsARouteInAStoreThatIgnoresLists(t *testing.T) {
 	}
 
 	if got := a.CallerRefusals.Load(); got != 1 {
-		t.Errorf("%d refusals of callers were counted, want only the user's own", got)
+		t.Errorf("counted %d per-caller refusals, want 1 for the user who exceeded their own limit", got)
 	}
 }

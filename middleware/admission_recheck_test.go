@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// A flood of made-up key ids can keep a key "perhaps new" for as long as it likes.
+// A flood of made-up key IDs can keep an unknown key classed as possibly new indefinitely, so that must not keep a stream open.
 func TestRecheck_EndsAStreamWhoseKeyIsNotInTheSet(t *testing.T) {
 	public, private, _ := ed25519.GenerateKey(nil)
 	served := make(chan struct{}, 1)
@@ -47,6 +47,6 @@ func TestRecheck_EndsAStreamWhoseKeyIsNotInTheSet(t *testing.T) {
 	r := &Record{Caller: Caller{Principal: auth.Principal{Kind: auth.ServiceRole, Project: uuid.New()}}, credential: []byte(credential)}
 	a := &Admission{Credentials: cache, Policy: func() *policy.Policy { return nil }}
 	if reason := a.Recheck(r)(policy.Route{Auth: "required"}); reason != "credential no longer accepted" {
-		t.Errorf("the reason is %q", reason)
+		t.Errorf("rechecking a token with an unknown key: got reason %q, want \"credential no longer accepted\"", reason)
 	}
 }

@@ -67,14 +67,14 @@ func TestQuota_AppliesBeforeAllBalancesAreLoaded(t *testing.T) {
 		{limits: strict, read: slow, isClosed: true, want: http.StatusServiceUnavailable, after: slow},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			g := newLimited(t, "routes: {/: {auth: required}}\ndefault: {"+c.limits+"}")
+			g := newLimitedGateway(t, "routes: {/: {auth: required}}\ndefault: {"+c.limits+"}")
 			request := call{sender: "service 192.0.2.1", path: "/"}
 			g.send(request)
 
 			g.storage = slowUsage{g.storage, c.read}
 			g.sleep(time.Minute) // restarts the meter
 			if c.isCrowded {
-				request.conn = lastPlace()
+				request.conn = connAtCapacity()
 				clientconn.BeginRequest(request.conn)
 			}
 			if c.isClosed {
@@ -92,7 +92,7 @@ func TestQuota_AppliesBeforeAllBalancesAreLoaded(t *testing.T) {
 
 func TestQuota_CallerIsCheckedAgainAfterALongWaitForUsage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g := newLimited(t, "routes: {/: {auth: required}}\ndefault: {requests_per_day: 2, when_usage_unavailable: refuse}")
+		g := newLimitedGateway(t, "routes: {/: {auth: required}}\ndefault: {requests_per_day: 2, when_usage_unavailable: refuse}")
 		g.keys["service"] = mint(t, secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.Max, KeyID: "k"})
 		g.storage = slowUsage{g.storage, 6 * time.Second}
 		g.sleep(time.Minute) // restarts the meter
@@ -115,10 +115,10 @@ func TestQuota_CallerIsCheckedAgainAfterALongWaitForUsage(t *testing.T) {
 	})
 }
 
-// A guard calls its handler right after Admit, so nothing that can wait may follow the fence.
-func TestAdmit_FenceIsCheckedAfterTheCallersSecondCheck(t *testing.T) {
+// A guard calls its handler right after Admit, so no step that can block may come after the fence check.
+func TestAdmit_ChecksFenceAfterRecheckingTheCaller(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g := newLimited(t, "routes: {/: {auth: required}}")
+		g := newLimitedGateway(t, "routes: {/: {auth: required}}")
 		slowCheck := func() *policy.Policy {
 			time.Sleep(time.Second) // like a wait for a key set
 			g.counts.fencingToken++

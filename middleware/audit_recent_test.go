@@ -33,16 +33,16 @@ func TestAuditQuery_FindsLinesByRequestID(t *testing.T) {
 				LockKey   string `json:"lock_key"`
 			}
 			if err := json.Unmarshal([]byte(body), &lines); err != nil || status != http.StatusOK || contentType != "application/json" {
-				t.Fatalf("status %d, %s, %s: %v", status, contentType, body, err)
+				t.Fatalf("lookup: got %d %s %s (decoding error: %v), want 200 with JSON", status, contentType, body, err)
 			}
 			if len(lines) != 2 || lines[0].LockKey != "first" || lines[1].LockKey != "second" || lines[0].RequestID != id {
-				t.Errorf("%s", body)
+				t.Errorf("lookup: got %s, want the lines for locks first and second, with request ID %s", body, id)
 			}
 		})
 	}
 }
 
-func TestAuditQuery_WithoutMatch(t *testing.T) {
+func TestAuditQuery_UnknownOrInvalidRequestID(t *testing.T) {
 	f := newFixture(t, nil)
 	for name, c := range map[string]struct {
 		query  string
@@ -60,7 +60,7 @@ func TestAuditQuery_WithoutMatch(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			status, contentType, body := f.lookup(c.query)
 			if status != c.status || contentType != "application/json" || !strings.Contains(body, c.body) || !json.Valid([]byte(body)) {
-				t.Errorf("status %d, %s, %s", status, contentType, body)
+				t.Errorf("query %q: got %d %s %s, want %d with JSON containing %q", c.query, status, contentType, body, c.status, c.body)
 			}
 		})
 	}
@@ -76,6 +76,6 @@ func TestAudit_RemembersLatestProjects(t *testing.T) {
 		a.served.Add(busy, struct{}{})
 	}
 	if got := a.Projects(); len(got) != servedProjects || got[0] != busy || got[1] != last {
-		t.Errorf("got %v", got)
+		t.Errorf("Projects() = %v, want %d projects starting with %v and %v", got, servedProjects, busy, last)
 	}
 }

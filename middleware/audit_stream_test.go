@@ -14,13 +14,13 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// endedStreams is what an Audit has recorded of some equal streams.
+// endedStreams holds what an Audit recorded for a number of identical streams.
 type endedStreams struct {
 	log     testkit.Log
 	history []*audit.Entry
 }
 
-// endStreams audits requests that are like this record, and then their ends. Each costs credits at its end.
+// endStreams audits count copies of a request and the end of each one's stream. Each is charged credits when it ends.
 func endStreams(t *testing.T, setting string, count int, like *Record, end streamend.End, credits int64) *endedStreams {
 	got := &endedStreams{}
 	a := NewAudit(&got.log, AuditConfig{Forwarded: setting, Keep: func(e *audit.Entry) { got.history = append(got.history, e) }})
@@ -45,9 +45,9 @@ func endStreams(t *testing.T, setting string, count int, like *Record, end strea
 
 var streamingCustomer = Caller{Principal: auth.Principal{Kind: auth.ServiceRole}}
 
-func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
+func TestEndEvent_HasSameDestinationAsTheRequestEvent(t *testing.T) {
 	const sent = 2 * strangerLines
-	const some = strangerLines + 1 // with the summary
+	const some = strangerLines + 1 // the cap, plus the summary line
 	var (
 		success = &Record{Status: 200, Caller: streamingCustomer}
 		fenced  = &Record{Status: 200, Caller: streamingCustomer, Has: Headers{Fence: true}}
@@ -72,8 +72,8 @@ func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
 		"all, cut off at once":               {configs.AuditAll, success, byClient, 0, sent, sent},
 		"all, by the policy":                 {configs.AuditAll, success, byPolicy, 0, sent, sent},
 		"all, without a credential":          {configs.AuditAll, &Record{Status: 200}, byAPI, 0, sent, strangerLines},
-		"all, broken off":                    {configs.AuditAll, success, interrupted, 0, some, some},
-		"all, broken off with a cost":        {configs.AuditAll, success, interrupted, 5, sent, sent},
+		"all, interrupted":                   {configs.AuditAll, success, interrupted, 0, some, some},
+		"all, interrupted with a cost":       {configs.AuditAll, success, interrupted, 5, sent, sent},
 		"all, cut off by a shutdown":         {configs.AuditAll, success, cutOff, 0, sent, sent},
 		"errors":                             {configs.AuditErrors, success, byClient, 5, 0, 0},
 		"errors, fenced":                     {configs.AuditErrors, fenced, byPolicy, 0, sent, sent},
@@ -82,34 +82,34 @@ func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
 		"errors, by a shutdown":              {configs.AuditErrors, success, stopped, 0, some, some},
 		"strict":                             {configs.AuditErrors, begun, byAPI, 0, sent, 0},
 		"strict, by the policy":              {configs.AuditErrors, begun, byPolicy, 0, sent, some},
-		"strict, broken off with a cost":     {configs.AuditErrors, begun, interrupted, 5, sent, some},
+		"strict, interrupted with a cost":    {configs.AuditErrors, begun, interrupted, 5, sent, some},
 		"the default setting, by a shutdown": {"", success, stopped, 0, some, some},
 		"off":                                {configs.AuditOff, success, byPolicy, 0, 0, 0},
 	} {
 		got := endStreams(t, c.setting, sent, c.record, c.end, c.credits)
-		member := `"ended_by":"` + c.end.By + `"`
+		field := `"ended_by":"` + c.end.By + `"`
 
 		stored := 0
 		for _, e := range got.history {
-			stored += strings.Count(string(e.Line), member)
+			stored += strings.Count(string(e.Line), field)
 		}
-		if logged := got.log.Count(member); logged != c.logged || stored != c.stored {
+		if logged := got.log.Count(field); logged != c.logged || stored != c.stored {
 			t.Errorf("%s: of %d streams, the log has %d end events and the history %d; want %d and %d", name, sent, logged, stored, c.logged, c.stored)
 		}
 	}
 }
 
-func TestEndEvent_OnlyAStreamNamesWhoEndedIt(t *testing.T) {
+func TestEndEvent_HasEndedByOnlyForStreams(t *testing.T) {
 	const headers = time.Second
 	record := &Record{Status: 200, Caller: streamingCustomer, Duration: headers}
 	for name, c := range map[string]struct {
 		total         time.Duration
 		sent, credits int64
-		want          string // the end of the end event; empty without one
+		want          string // suffix of the end event, or empty if there should be none
 	}{
 		"a short body":             {headers + 99*time.Millisecond, 1<<20 - 1, 0, ""},
-		"a long one":               {headers + 100*time.Millisecond, 1, 0, `"ended_by":"api","total_ms":1100,"bytes_sent":1}`},
-		"a large one":              {headers, 1 << 20, 0, `"ended_by":"api","total_ms":1000,"bytes_sent":1048576}`},
+		"a slow body":              {headers + 100*time.Millisecond, 1, 0, `"ended_by":"api","total_ms":1100,"bytes_sent":1}`},
+		"a large body":             {headers, 1 << 20, 0, `"ended_by":"api","total_ms":1000,"bytes_sent":1048576}`},
 		"a short body with a cost": {headers, 1, 5, `"credits":5,"status":200,"client":"203.0.113.7","total_ms":1000,"bytes_sent":1}`},
 	} {
 		end := streamend.End{By: "api", Total: c.total, Sent: c.sent, IsComplete: true}
@@ -123,7 +123,7 @@ func TestEndEvent_OnlyAStreamNamesWhoEndedIt(t *testing.T) {
 	}
 }
 
-func TestEndEvent_IsFiledAtItsEndAndRepeatsNoFigure(t *testing.T) {
+func TestEndEvent_IsDatedAtStreamEndAndOmitsRequestMeasurements(t *testing.T) {
 	before := time.Now()
 	record := &Record{
 		Status: 200, Caller: streamingCustomer, Time: before.Add(-3 * time.Hour), Duration: time.Second, upstreamTime: time.Second,
@@ -132,11 +132,11 @@ func TestEndEvent_IsFiledAtItsEndAndRepeatsNoFigure(t *testing.T) {
 	e := endStreams(t, configs.AuditAll, 1, record, streamend.End{By: "client", Total: 3 * time.Hour}, 0).history[1]
 
 	if e.End().Before(before) || e.End().After(time.Now()) {
-		t.Errorf("the history files the end of a stream of three hours at %s, want %s", e.End(), before)
+		t.Errorf("the history dates the end of a three-hour stream at %s, want %s", e.End(), before)
 	}
-	for _, member := range []string{"duration_ms", "upstream_ms", "quota_", "lock_key", "fencing_token"} {
-		if strings.Contains(string(e.Line), member) {
-			t.Errorf("the end event %s repeats %s", e.Line, member)
+	for _, field := range []string{"duration_ms", "upstream_ms", "quota_", "lock_key", "fencing_token"} {
+		if strings.Contains(string(e.Line), field) {
+			t.Errorf("the end event %s repeats %s", e.Line, field)
 		}
 	}
 }

@@ -37,7 +37,7 @@ func TestAudit_RecordsUnmatchedPathWithoutChargingIt(t *testing.T) {
 	got := [...]any{e.RequestID, e.ProjectID, e.Operation, e.Method, e.Path, e.Status, e.Code}
 	want := [...]any{id, f.project.String(), telemetry.None, "POST", "/locks/reports/daily/lease", 404, CodeNotFound}
 	if got != want {
-		t.Errorf("got %v, want %v", got, want)
+		t.Errorf("event for an unmatched path: got %v, want %v", got, want)
 	}
 	if len(f.store.commands) > 0 {
 		t.Errorf("the store got %v, want no commands", f.store.commands)

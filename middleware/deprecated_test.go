@@ -12,6 +12,6 @@ func TestWriteError_WorksInAPlainApp(t *testing.T) {
 	c.Request.SetRequestURI("/nowhere")
 	fiber.New(fiber.Config{ErrorHandler: WriteError}).Handler()(&c)
 	if c.Response.StatusCode() != fiber.StatusNotFound || len(c.Response.Header.Peek(HeaderRequestID)) == 0 {
-		t.Errorf("want a 404 with a request id, got %s", &c.Response)
+		t.Errorf("GET /nowhere: got %s, want 404 with a request ID", &c.Response)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// addTries starts crowdSize slow acquires that don't wait, and counts the tries that reach the store.
+// addTries starts crowdSize slow tries (acquires that don't wait) and counts those that reach the store.
 func (w *crowdTest) addTries() (sent *atomic.Int64) {
 	sent = new(atomic.Int64)
 	w.intercept(func(_ *ratelimit.Charge, command lockcore.Command) error {

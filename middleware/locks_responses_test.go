@@ -17,7 +17,7 @@ func TestTimestamp_IsUTCWithThreeDecimals(t *testing.T) {
 		999_999_999: "2026-12-31T23:02:03.999Z",
 	} {
 		if got := timestamp(time.Date(2027, 1, 1, 0, 2, 3, nanoseconds, time.FixedZone("CET", 3600))); got != want {
-			t.Errorf("got %s, want %s", got, want)
+			t.Errorf("timestamp with %d ns: got %s, want %s", nanoseconds, got, want)
 		}
 	}
 }

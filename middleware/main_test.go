@@ -11,7 +11,7 @@ import (
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if flag.Lookup("test.bench").Value.String() != "" {
-		os.Exit(m.Run()) // the client of the benchmarks leaves goroutines behind
+		os.Exit(m.Run()) // the benchmarks' client leaves goroutines behind
 	}
 	goleak.VerifyTestMain(m,
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"), // never ends, by design

@@ -31,7 +31,7 @@ func TestObserver_CountsByRouteWithoutAllocating(t *testing.T) {
 	}
 }
 
-// BenchmarkReport shows what the metrics by route add to a forwarded request.
+// BenchmarkReport shows what per-route metrics add to a forwarded request.
 func BenchmarkReport(b *testing.B) {
 	for name, routes := range map[string]*telemetry.Routes{"without routes": nil, "with routes": newRouteMetrics()} {
 		b.Run(name, func(b *testing.B) {

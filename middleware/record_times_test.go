@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestOverhead_LeavesOutTheQueueAndTheUpstream(t *testing.T) {
+func TestOverhead_ExcludesQueueAndUpstreamTime(t *testing.T) {
 	r := Record{Duration: 10 * time.Second}
 	r.SetTimes(6*time.Second, 3*time.Second)
 

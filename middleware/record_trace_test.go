@@ -7,7 +7,7 @@ func TestLockRoute(t *testing.T) {
 		"/locks": "/locks", "/locks/job": "/locks/{key}", "/locks/job/lease": "/locks/{key}/lease", "/locks/nightly/job": "/locks/{key}/job",
 	} {
 		if got := lockRoute(path); got != want {
-			t.Errorf("%s: got %s, want %s", path, got, want)
+			t.Errorf("lockRoute(%q) = %s, want %s", path, got, want)
 		}
 	}
 }

@@ -24,9 +24,9 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
-// watched is a gateway without sockets, for a fake clock. It has the real admission, routes and observer. A function
-// stands for the proxy and the API.
-type watched struct {
+// watchedGateway is a gateway without sockets, so it can run on a fake clock. It uses the real admission, routes and
+// observer. A function stands in for the proxy and the API.
+type watchedGateway struct {
 	t        *testing.T
 	lists    lists.Storage
 	observer atomic.Pointer[Observer]
@@ -39,16 +39,16 @@ type api func(*Record) int
 
 func respondWith(status int) api { return func(*Record) int { return status } }
 
-func newWatched(t *testing.T, policyText string) *watched {
+func newWatchedGateway(t *testing.T, policyText string) *watchedGateway {
 	t.Helper()
-	w := &watched{t: t, lists: lists.InMemory()}
+	w := &watchedGateway{t: t, lists: lists.InMemory()}
 	w.setPolicy(policyText)
 	w.restart(secret)
 	t.Cleanup(func() { w.monitor().Close(t.Context()) })
 	return w
 }
 
-func (w *watched) setPolicy(text string) {
+func (w *watchedGateway) setPolicy(text string) {
 	p, err := policy.Parse("policy.yaml", []byte(text))
 	if err != nil {
 		w.t.Fatalf("%v in:\n%s", err, text)
@@ -57,8 +57,8 @@ func (w *watched) setPolicy(text string) {
 	w.routes.Store(routing.New(configs.Settings{ProxyAuth: configs.ProxyAuthRequired}, p))
 }
 
-// restart replaces everything that a gateway has in its memory.
-func (w *watched) restart(secret []byte) {
+// restart discards the gateway's in-memory state and starts it again with the given secret.
+func (w *watchedGateway) restart(secret []byte) {
 	if w.observer.Load() != nil {
 		w.monitor().Close(w.t.Context())
 	}
@@ -78,10 +78,12 @@ func (w *watched) restart(secret []byte) {
 	w.observer.Store(&Observer{Logger: log, Admission: &Admission{Credentials: credentials, Policy: w.policy.Load, Traffic: monitor}})
 }
 
-func (w *watched) monitor() *traffic.Monitor { return w.observer.Load().Admission.trafficMonitor() }
+func (w *watchedGateway) monitor() *traffic.Monitor {
+	return w.observer.Load().Admission.trafficMonitor()
+}
 
-// send returns the status of a request. headers has names and values in turn.
-func (w *watched) send(respond api, method, path string, headers ...string) int {
+// send sends a request and returns the response status. headers holds name-value pairs.
+func (w *watchedGateway) send(respond api, method, path string, headers ...string) int {
 	head := method + " " + path + " HTTP/1.1\r\nHost: api.example\r\n"
 	for pair := range slices.Chunk(headers, 2) {
 		head += pair[0] + ": " + pair[1] + "\r\n"
@@ -103,7 +105,7 @@ func (w *watched) send(respond api, method, path string, headers ...string) int 
 	return c.Response.StatusCode()
 }
 
-func (w *watched) forward(c *fasthttp.RequestCtx, a *Admission, respond api) error {
+func (w *watchedGateway) forward(c *fasthttp.RequestCtx, a *Admission, respond api) error {
 	r := RecordOf(c)
 	r.Operation = telemetry.Forward
 	route, err := w.routes.Load().Find(string(c.Request.Header.RequestURI()))
@@ -126,7 +128,7 @@ func (w *watched) forward(c *fasthttp.RequestCtx, a *Admission, respond api) err
 }
 
 // sendPreflight sends what a browser sends before a request to another origin.
-func (w *watched) sendPreflight(respond api, path string) int {
+func (w *watchedGateway) sendPreflight(respond api, path string) int {
 	return w.send(respond, http.MethodOptions, path, "Origin", "https://shop.example", "Access-Control-Request-Method", "GET")
 }
 

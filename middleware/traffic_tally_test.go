@@ -10,28 +10,28 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
-// verdict is what the customers' responses demand of the gateway's status.
-type verdict int
+// expectation is what the gateway's status must show, given the responses that the customers got.
+type expectation int
 
 const (
-	eitherWay verdict = iota
+	eitherWay expectation = iota
 	mustAlarm
-	mustBeCalm
+	mustNotAlarm
 )
 
-// The times that the manual promises.
+// The timings that the manual guarantees.
 const (
-	shortFault = 20 * time.Second // a shorter fault raises nothing, so no deadline counts its requests
-	checkDelay = 10 * time.Second // time after which status knows of a response
+	shortFault = 20 * time.Second // a shorter fault raises no alarm, so its requests don't count toward a deadline
+	checkDelay = 10 * time.Second // maximum time until status reflects a response
 )
 
-// tally has the responses that the customers got, for each route, for all routes together, and for the gateway as a whole.
+// tally records the responses that the customers got, for each route, for all routes together, and for the gateway as a whole.
 type tally struct {
 	mu       sync.Mutex
 	subjects map[string]*subject
 
-	hadProblem  bool      // true if the last look found a problem
-	lastProblem time.Time // when a look last found one
+	hadProblem  bool      // true if the previous check found a problem
+	lastProblem time.Time // when a check last found one
 }
 
 const (
@@ -39,50 +39,50 @@ const (
 	allRoutes    = "all routes together"
 )
 
-// subject is a route, all routes, or the whole gateway.
+// subject holds the responses for one route, all routes together, or the whole gateway.
 type subject struct {
-	byCustomer map[int]*experience
-	all        []tallied // the oldest comes first
-	bad        []tallied
+	byCustomer map[int]*customerHistory
+	all        []observation // oldest first
+	bad        []observation
 	lastGood   time.Time
 	goodInARow int
 
-	mostUnservedSince, mostServedSince, onlyBadSince time.Time // zero while that isn't so
+	mostUnservedSince, mostServedSince, onlyBadSince time.Time // zero while the condition is false
 }
 
-// tallied is one response.
-type tallied struct {
+// observation is one response that a customer got.
+type observation struct {
 	at       time.Time
 	customer int
 	isBad    bool
-	isFailed bool // true if it's bad, and can't be the client's own doing
+	isFailed bool // true if it's bad, and the client can't have caused it
 }
 
-// experience is what one customer got.
-type experience struct {
+// customerHistory summarizes the responses that one customer got.
+type customerHistory struct {
 	last      time.Time
 	badInARow int
 	hadBad    bool
 }
 
-// add notes a response. A refusal is bad for the gateway as a whole, and a failure for its route and for all routes.
+// add records a response. A refusal counts against the whole gateway. A failure counts against its route and all routes.
 // Each route has one path.
 func (t *tally) add(customer int, path string, status int, waited time.Duration, reachedAPI bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	isRefusal := status == http.StatusUnauthorized || status == http.StatusForbidden || status == http.StatusNotFound
-	t.subject(wholeGateway).add(tallied{time.Now(), customer, isRefusal, false})
+	t.subject(wholeGateway).add(observation{time.Now(), customer, isRefusal, false})
 	if reachedAPI || !isRefusal {
 		isBad := status != http.StatusOK && !isRefusal
 		isImpatient := status == eventcode.StatusClientLeft && waited < 2*time.Second
-		response := tallied{time.Now(), customer, isBad, isBad && !isImpatient}
+		response := observation{time.Now(), customer, isBad, isBad && !isImpatient}
 		t.subject(path).add(response)
 		t.subject(allRoutes).add(response)
 	}
 }
 
-// noteRestart ends the demand for an alarm, because a gateway that starts has seen nothing yet.
+// noteRestart stops requiring an alarm, because a restarted gateway has seen no requests yet.
 func (t *tally) noteRestart() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -99,15 +99,15 @@ func (t *tally) subject(name string) *subject {
 		t.subjects = map[string]*subject{}
 	}
 	if t.subjects[name] == nil {
-		t.subjects[name] = &subject{byCustomer: map[int]*experience{}}
+		t.subjects[name] = &subject{byCustomer: map[int]*customerHistory{}}
 	}
 	return t.subjects[name]
 }
 
-func (s *subject) add(r tallied) {
+func (s *subject) add(r observation) {
 	e := s.byCustomer[r.customer]
 	if e == nil {
-		e = &experience{}
+		e = &customerHistory{}
 		s.byCustomer[r.customer] = e
 	}
 
@@ -129,31 +129,32 @@ func (s *subject) add(r tallied) {
 	s.goodInARow++
 }
 
-// judge demands an alarm if any subject does, and calm if all do. Call it every second, and say what status shows.
-func (t *tally) judge(now time.Time, hasProblem bool) (demand verdict, why string) {
+// check returns mustAlarm if any subject requires an alarm, and mustNotAlarm if none justifies one. Call it every second,
+// with hasProblem set if status currently shows a problem.
+func (t *tally) check(now time.Time, hasProblem bool) (expected expectation, why string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	demand = mustBeCalm
+	expected = mustNotAlarm
 	why = "no outage has lasted, or it's over"
 	for _, name := range slices.Sorted(maps.Keys(t.subjects)) {
 		s := t.subjects[name]
 		s.update(now, name == wholeGateway)
 
-		// A partial failure may come and go, so it only has to have shown.
+		// A partial failure may come and go, so it's enough that status showed it at some point.
 		lasted, isPartlyDown := s.isPartlyDown(now)
 		hasShown := now.Sub(t.lastProblem) < lasted && !hasProblem
 
 		switch {
 		case s.isDue(s.mostUnservedSince, now), s.isDue(s.onlyBadSince, now):
-			demand = mustAlarm
+			expected = mustAlarm
 			why = "most customers have been unserved by " + name
 		case isPartlyDown && !hasShown:
-			demand = mustAlarm
+			expected = mustAlarm
 			why = "most requests to " + name + " have failed for " + lasted.String()
-		case name == allRoutes && t.routesWithBad() < 2: // it's no excuse for an alarm that the one bad route doesn't explain
-		case demand == mustBeCalm && !s.isCalm(now, t.hadProblem):
-			demand = eitherWay
+		case name == allRoutes && t.routesWithBad() < 2: // with one bad route, only that route can justify an alarm
+		case expected == mustNotAlarm && !s.isHealthy(now, t.hadProblem):
+			expected = eitherWay
 		}
 	}
 
@@ -161,7 +162,7 @@ func (t *tally) judge(now time.Time, hasProblem bool) (demand verdict, why strin
 	if hasProblem {
 		t.lastProblem = now
 	}
-	return demand, why
+	return expected, why
 }
 
 // routesWithBad returns the number of routes that have had a bad response.
@@ -174,7 +175,7 @@ func (t *tally) routesWithBad() (n int) {
 	return n
 }
 
-// update notes since when most customers have been served, or unserved.
+// update tracks how long most customers have been served or unserved.
 func (s *subject) update(now time.Time, isAboutRefusals bool) {
 	// A customer that has sent nothing for a while is neither served nor unserved.
 	var served, unserved, badSinceGood int
@@ -198,12 +199,12 @@ func (s *subject) update(now time.Time, isAboutRefusals bool) {
 	holdSince(&s.mostServedSince, 2*served > customers, now)
 	holdSince(&s.mostUnservedSince, 2*unserved > customers && (unserved >= few || !isAboutRefusals), now)
 
-	// With few requests, or with bursts, most customers are never active at once. Then it's enough that all responses are bad.
+	// With few requests, or with bursts, most customers are never active at the same time. Then it's enough that all responses are bad.
 	holdSince(&s.onlyBadSince, badSinceGood >= few && now.Sub(s.lastGood) >= time.Minute, now)
 }
 
-// isDue reports whether an outage that began at a time has to be seen by now. That takes a minute, and over ten bad
-// responses that keep coming.
+// isDue reports whether status must by now show an outage that started at began. That requires a minute to have passed,
+// and more than ten bad responses spread over time.
 func (s *subject) isDue(began, now time.Time) bool {
 	if began.IsZero() || now.Sub(began) < time.Minute {
 		return false
@@ -213,7 +214,7 @@ func (s *subject) isDue(began, now time.Time) bool {
 	return len(counted) > 10 && counted[len(counted)-1].at.Sub(began) >= 2*shortFault
 }
 
-// isPartlyDown reports whether a partial failure has to have been seen by now, and for how long it has lasted.
+// isPartlyDown reports whether status must have shown a partial failure by now, and how long the failure has lasted.
 func (s *subject) isPartlyDown(now time.Time) (lasted time.Duration, isDue bool) {
 	const steady, crashing = 2 * time.Minute, 210 * time.Second
 	if s.mostlyFails(now, steady, 5*time.Second, 0.75) {
@@ -222,8 +223,8 @@ func (s *subject) isPartlyDown(now time.Time) (lasted time.Duration, isDue bool)
 	return crashing, s.mostlyFails(now, crashing, 30*time.Second, 0.7)
 }
 
-// mostlyFails reports whether a share of the requests has failed in the last window, at about 300 requests a minute.
-// Most customers must have been hit, and most requests in each step of the window.
+// mostlyFails reports whether at least share of the requests in the last window failed, at about 300 per minute or more.
+// Most customers must have been affected, and most requests must have failed in each step of the window.
 func (s *subject) mostlyFails(now time.Time, window, step time.Duration, share float64) bool {
 	for end := now; now.Sub(end) < window; end = end.Add(-step) {
 		if failed, all := countFailed(during(s.all, end.Add(-step), end)); 2*failed <= all {
@@ -232,7 +233,7 @@ func (s *subject) mostlyFails(now time.Time, window, step time.Duration, share f
 	}
 
 	recent := during(s.all, now.Add(-window), now)
-	byCustomer := map[int][]tallied{}
+	byCustomer := map[int][]observation{}
 	for _, r := range recent {
 		byCustomer[r.customer] = append(byCustomer[r.customer], r)
 	}
@@ -249,8 +250,8 @@ func (s *subject) mostlyFails(now time.Time, window, step time.Duration, share f
 	return isBusy && float64(failed) >= share*float64(all) && 4*hit > 3*len(s.byCustomer)
 }
 
-// isCalm reports whether the subject gives no reason for a problem. hadProblem is true if status had one a second ago.
-func (s *subject) isCalm(now time.Time, hadProblem bool) bool {
+// isHealthy reports whether nothing in the subject justifies a problem. hadProblem is true if status had one a second ago.
+func (s *subject) isHealthy(now time.Time, hadProblem bool) bool {
 	if len(s.bad) == 0 {
 		return true
 	}
@@ -271,15 +272,15 @@ func (s *subject) isCalm(now time.Time, hadProblem bool) bool {
 	return wasShort || isOneCustomersMistake || isTooLate || areMostServed || isLongOver
 }
 
-// during returns the responses from one time until before another.
-func during(all []tallied, from, to time.Time) []tallied {
-	compare := func(r tallied, t time.Time) int { return r.at.Compare(t) }
+// during returns the responses in the interval [from, to).
+func during(all []observation, from, to time.Time) []observation {
+	compare := func(r observation, t time.Time) int { return r.at.Compare(t) }
 	first, _ := slices.BinarySearchFunc(all, from, compare)
 	end, _ := slices.BinarySearchFunc(all, to, compare)
 	return all[first:end]
 }
 
-func countFailed(responses []tallied) (failed, all int) {
+func countFailed(responses []observation) (failed, all int) {
 	for _, r := range responses {
 		if r.isFailed {
 			failed++
@@ -288,7 +289,7 @@ func countFailed(responses []tallied) (failed, all int) {
 	return failed, len(responses)
 }
 
-// holdSince keeps the time since which a condition has been true.
+// holdSince sets *since to when a condition became true, or to zero while it's false.
 func holdSince(since *time.Time, isTrue bool, now time.Time) {
 	switch {
 	case !isTrue:

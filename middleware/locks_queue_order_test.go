@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// intercept passes the commands of a test through a function first. If that returns an error, the store isn't asked.
+// intercept calls before ahead of each store command. If it returns an error, the command doesn't reach the store.
 func (w *waitingTest) intercept(before func(*ratelimit.Charge, lockcore.Command) error) {
 	w.store.before.Store(&before)
 }
@@ -28,13 +28,13 @@ func (w *waitingTest) disconnecting() (disconnect func()) {
 	return func() { conn.socket.closed.Store(true) }
 }
 
-func TestLine_ReportsThePositionAndKeepsIt(t *testing.T) {
+func TestQueue_ReportsPositionAndKeepsItBetweenRequests(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		owner, first, second := uuid.New(), uuid.New(), uuid.New()
 		<-w.acquire(owner, "")
 		front, short, behind := w.acquire(first, "wait=50"), w.acquire(second, "wait=1"), w.acquire(uuid.New(), "wait=50")
 		if got := <-short; got.position != "2" || got.body["available_at"] == nil {
-			t.Errorf("position %q in %v", got.position, got)
+			t.Errorf("second waiter's timeout: got position %q in %v, want 2 and available_at", got.position, got)
 		}
 		time.Sleep(30 * time.Second)
 		again := w.acquire(second, "wait=10")
@@ -42,17 +42,17 @@ func TestLine_ReportsThePositionAndKeepsIt(t *testing.T) {
 		<-front
 		w.release(first)
 		if got := <-again; got.status != 201 || got.after != 0 {
-			t.Errorf("the second waiter, after a pause: %v", got)
+			t.Errorf("second waiter, returning after a pause: got %v, want 201 immediately", got)
 		}
 		<-behind
 	})
 }
 
-func TestLine_HandoverCostsThreeDecisions(t *testing.T) {
+func TestQueue_HandoverTakesThreeStoreCalls(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		tokens := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
 		<-w.acquire(tokens[0], "")
-		waiting := []<-chan answer{w.acquire(tokens[1], "wait=5"), w.acquire(tokens[2], "wait=5")}
+		waiting := []<-chan lockResponse{w.acquire(tokens[1], "wait=5"), w.acquire(tokens[2], "wait=5")}
 		var decisions atomic.Int64
 		w.intercept(func(*ratelimit.Charge, lockcore.Command) error { decisions.Add(1); return nil })
 		for turn := range 30 {
@@ -61,17 +61,17 @@ func TestLine_HandoverCostsThreeDecisions(t *testing.T) {
 			waiting = append(waiting[1:], w.acquire(tokens[turn%3], "wait=5"))
 		}
 		if decisions.Load() != 90 {
-			t.Errorf("%d decisions for 30 handovers", decisions.Load())
+			t.Errorf("30 handovers took %d decisions, want 90", decisions.Load())
 		}
 		time.Sleep(5 * time.Second)
 	})
 }
 
-func TestLine_SkipsClientsThatHaveLeft(t *testing.T) {
+func TestQueue_SkipsDisconnectedClients(t *testing.T) {
 	for name, c := range map[string]struct {
 		storeIsTold bool
 		longest     time.Duration
-	}{"at once": {true, 0}, "soon, if the store isn't told": {false, lockcore.Grace}} {
+	}{"immediately": {true, 0}, "soon, if the store isn't told": {false, lockcore.Grace}} {
 		t.Run(name, func(t *testing.T) {
 			testWaiting(t, func(t *testing.T, w *waitingTest) {
 				owner := uuid.New()
@@ -92,50 +92,50 @@ func TestLine_SkipsClientsThatHaveLeft(t *testing.T) {
 				}
 				w.release(owner)
 				if got := <-last; got.status != 201 || got.after > c.longest {
-					t.Errorf("the waiter behind them: %v", got)
+					t.Errorf("waiter behind the disconnected clients: got %v, want 201 within %v", got, c.longest)
 				}
 			})
 		})
 	}
 }
 
-// A load balancer may keep the connection of a client that has left.
-func TestLine_ReleaseEndsTheWaitAtOnce(t *testing.T) {
+// A load balancer may keep a connection open after its client has disconnected.
+func TestQueue_ReleaseByAWaiterEndsItsWaitImmediately(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		owner, first, quitter := uuid.New(), uuid.New(), uuid.New()
 		<-w.acquire(owner, "")
 		front, hidden, behind := w.acquire(first, "wait=50"), w.acquire(quitter, "wait=50"), w.acquire(uuid.New(), "wait=50")
 
 		if got := <-w.send(pipe(), "DELETE", quitter, ""); got.body["code"] != CodeOwnershipLost {
-			t.Errorf("the release: %v", got)
+			t.Errorf("release by a waiter: got %v, want code %s", got, CodeOwnershipLost)
 		}
 		if got := <-hidden; got.body["code"] != CodeLockHeld || got.after != 0 || got.retry != "1" {
-			t.Errorf("the request that was still waiting: %v, Retry-After %s", got, got.retry)
+			t.Errorf("request that was still waiting: got %v with Retry-After %s, want lock_held immediately with Retry-After 1", got, got.retry)
 		}
 
 		w.release(owner)
 		<-front
 		w.release(first)
 		if got := <-behind; got.status != 201 || got.after != 0 {
-			t.Errorf("the waiter behind it: %v", got)
+			t.Errorf("waiter behind the canceled request: got %v, want 201 immediately", got)
 		}
 	})
 }
 
-func TestLine_ClientThatLeftBeforeItsRequestWasRead(t *testing.T) {
+func TestQueue_ClientDisconnectsBeforeItsRequestIsRead(t *testing.T) {
 	testBothStores(t, func(t *testing.T, w *waitingTest) {
 		conn := closableConn{pipe(), &closableSocket{}}
 		conn.socket.closed.Store(true)
 		if got := <-w.send(conn, "POST", uuid.New(), "wait=50"); got.status != 409 || !strings.Contains(got.quota, "r=599") {
-			t.Errorf("an acquire that waits: %v, %s", got, got.quota)
+			t.Errorf("waiting acquire: got %v with RateLimit %s, want 409 with r=599", got, got.quota)
 		}
 		if got := <-w.send(conn, "POST", uuid.New(), ""); got.status != 201 {
-			t.Errorf("an acquire that doesn't wait: %v", got)
+			t.Errorf("acquire that doesn't wait: got %v, want 201", got)
 		}
 	})
 }
 
-func TestLine_StalePlacesForOtherSlotsTimeOutTogether(t *testing.T) {
+func TestQueue_StaleEntriesWithAnotherSlotCountExpireTogether(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		w.body = `{"ttl_seconds": 60, "slots": 3}`
 		holders := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
@@ -143,7 +143,7 @@ func TestLine_StalePlacesForOtherSlotsTimeOutTogether(t *testing.T) {
 			<-w.acquire(holder, "")
 		}
 		w.body = `{"ttl_seconds": 60, "slots": 2}`
-		var failing []<-chan answer
+		var failing []<-chan lockResponse
 		for range 10 {
 			failing = append(failing, w.acquire(uuid.New(), "wait=50"))
 		}
@@ -154,8 +154,8 @@ func TestLine_StalePlacesForOtherSlotsTimeOutTogether(t *testing.T) {
 			}
 			return nil
 		})
-		for _, answers := range failing {
-			<-answers
+		for _, responses := range failing {
+			<-responses
 		}
 
 		w.body = `{"ttl_seconds": 60, "slots": 3}`
@@ -163,13 +163,14 @@ func TestLine_StalePlacesForOtherSlotsTimeOutTogether(t *testing.T) {
 		w.path = "/locks/a.slot-1/lease"
 		w.release(holders[0])
 		if got := <-last; got.status != 201 || got.after > 2*time.Second {
-			t.Errorf("the waiter behind ten stale places: %v", got)
+			t.Errorf("waiter behind ten stale queue entries: got %v, want 201 within 2s", got)
 		}
 	})
 }
 
-// A request that hasn't heard from the store yet may have the first place, from its last poll.
-func TestLine_NewRequestKeepsEarlierPlacesPresent(t *testing.T) {
+// A request with no reply from the store yet may still be first in the queue, from its lock token's previous poll. Until
+// that is known, no other request may claim to be the oldest.
+func TestQueue_KeepsEarlierEntriesWhileANewRequestIsPending(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		slow := uuid.New()
 		<-w.acquire(uuid.New(), "")
@@ -186,15 +187,15 @@ func TestLine_NewRequestKeepsEarlierPlacesPresent(t *testing.T) {
 		<-w.acquire(slow, "wait=2")
 		<-oldest
 		if got := fmt.Sprint(dropsStale); got != "[false true true]" {
-			t.Errorf("the oldest request said Oldest: %s", got)
+			t.Errorf("Poll.Oldest in the oldest request's polls: got %s, want [false true true]", got)
 		}
 	})
 }
 
-func TestLine_IsPutBackInOrder(t *testing.T) {
+func TestQueue_IsRebuiltInOrderAfterStoreLosesData(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		<-w.acquire(uuid.New(), "")
-		var waiting []<-chan answer
+		var waiting []<-chan lockResponse
 		for i := range 5 {
 			waiting = append(waiting, w.acquire(uuid.New(), fmt.Sprint("wait=", 10-i)))
 		}
@@ -204,31 +205,31 @@ func TestLine_IsPutBackInOrder(t *testing.T) {
 		time.Sleep(heartbeat)
 		synctest.Wait()
 		if got := <-w.acquire(uuid.New(), "wait=1"); got.position != "6" {
-			t.Errorf("a new waiter has position %q", got.position)
+			t.Errorf("new waiter: got position %q, want 6", got.position)
 		}
-		for i, answers := range waiting {
-			if got := <-answers; got.position != fmt.Sprint(i+1) {
-				t.Errorf("waiter %d has position %q", i, got.position)
+		for i, responses := range waiting {
+			if got := <-responses; got.position != fmt.Sprint(i+1) {
+				t.Errorf("waiter %d: got position %q, want %d", i, got.position, i+1)
 			}
 		}
 	})
 }
 
-func TestLine_OneWaitCountsOnce(t *testing.T) {
+func TestQueue_PollAfterALongWaitDoesNotCountAgainstQuota(t *testing.T) {
 	for wait, remaining := range map[int]int{20: 598, 19: 597} {
 		testWaiting(t, func(t *testing.T, w *waitingTest) {
 			token := uuid.New()
 			<-w.acquire(uuid.New(), "")
 			<-w.acquire(token, fmt.Sprint("wait=", wait))
 			if got := <-w.acquire(token, "wait=1"); !strings.Contains(got.quota, fmt.Sprint("r=", remaining)) {
-				t.Errorf("after a wait of %d s, RateLimit is %s", wait, got.quota)
+				t.Errorf("after a wait of %d s, RateLimit is %s, want r=%d", wait, got.quota, remaining)
 			}
 		})
 	}
 }
 
-// An older gateway announces only the release of a lease that First has flagged.
-func TestLine_OldestFlagsTheLeaseOnceItHasATicket(t *testing.T) {
+// An older gateway announces a release only if a poll has flagged the lease with lockcore.First.
+func TestQueue_OldestWaiterFlagsTheLeaseOnceItHasATicket(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		<-w.acquire(uuid.New(), "")
 		var flags []bool
@@ -239,13 +240,13 @@ func TestLine_OldestFlagsTheLeaseOnceItHasATicket(t *testing.T) {
 
 		<-w.acquire(uuid.New(), "wait=1")
 		if got, want := fmt.Sprint(flags), "[false true true]"; got != want {
-			t.Errorf("the polls flag the lease: %s, want %s", got, want)
+			t.Errorf("whether each poll flagged the lease: got %s, want %s", got, want)
 		}
 	})
 }
 
-// The store takes 0 for a request's last poll, and Redis's script can't parse a negative time.
-func TestLine_PollsReportTheTimeThatIsLeft(t *testing.T) {
+// The store treats a Poll.Left of 0 as the request's last poll, and the Redis script can't parse a negative time.
+func TestQueue_PollsReportTheRemainingTime(t *testing.T) {
 	for delay, want := range map[time.Duration]string{
 		time.Second - heartbeat - time.Microsecond: "[1s 1ms 0s]",
 		time.Second + 5*time.Millisecond:           "[1s 0s]",
@@ -270,7 +271,7 @@ func TestLine_PollsReportTheTimeThatIsLeft(t *testing.T) {
 	}
 }
 
-func TestSlots_Requests(t *testing.T) {
+func TestSlots_ValidatesRequests(t *testing.T) {
 	long := strings.Repeat("k", MaxKey-len(".slot-9"))
 	testBothStores(t, func(t *testing.T, w *waitingTest) {
 		for _, c := range []struct{ method, key, slots, location, problem string }{
@@ -289,7 +290,7 @@ func TestSlots_Requests(t *testing.T) {
 			got := <-w.send(pipe(), c.method, uuid.New(), "")
 			refused := got.status == 400 && strings.Contains(fmt.Sprint(got.body["error"]), c.problem)
 			if got.location != c.location || refused != (c.problem != "") {
-				t.Errorf("%s with %s slots: %v at %q", c.method, c.slots, got, got.location)
+				t.Errorf("%s with %s slots: got %v with Location %q, want Location %q and error %q", c.method, c.slots, got, got.location, c.location, c.problem)
 			}
 		}
 	})

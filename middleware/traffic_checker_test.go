@@ -24,19 +24,19 @@ import (
 
 var statusScenes = flag.Uint64("status-scenes", 6, "number of scenes of each kind that TestStatus_AgreesWithTheClientsInManyScenes draws")
 
-// Each scene has customers, a rate, and a fault with a start and an end. The judge knows none of that. It compares the
-// gateway's problems with the responses that the customers got: see tally.
-func TestStatus_AgreesWithTheClients(t *testing.T) { playScenes(t, 1, true) }
+// Each scenario has customers, a request rate, and a fault with a start and an end. The checker knows none of that. It only
+// compares the problems that the gateway reports with the responses that the customers got (see tally).
+func TestStatus_AgreesWithTheClients(t *testing.T) { playScenarios(t, 1, true) }
 
 func TestStatus_AgreesWithTheClientsInManyScenes(t *testing.T) {
 	testkit.Long(t)
-	playScenes(t, *statusScenes, false, true)
+	playScenarios(t, *statusScenes, false, true)
 }
 
 // No single route has enough of these requests to show the outage.
 func TestStatus_SeesAnOutageThatIsSpreadOverManyRoutes(t *testing.T) {
 	for _, arePatterns := range []bool{true, false} {
-		kind := sceneKind{vary: func(s *script, _ dice) {
+		kind := scenarioKind{vary: func(s *script, _ dice) {
 			*s = script{
 				customerCount: 4, victims: 1, skew: 1, perMinute: 20, burst: 1, slowdown: 1, endpoints: 40, arePatterns: arePatterns,
 				fault: apiErrs, lasts: 3 * time.Minute, share: 1,
@@ -44,44 +44,44 @@ func TestStatus_SeesAnOutageThatIsSpreadOverManyRoutes(t *testing.T) {
 		}}
 
 		synctest.Test(t, func(t *testing.T) {
-			if demands := drawScene(t, kind, 1).play(false); !demands[mustAlarm] {
-				t.Errorf("with patterns=%v: the judge demanded no alarm, so the scene shows nothing", arePatterns)
+			if expectations := drawScenario(t, kind, 1).play(false); !expectations[mustAlarm] {
+				t.Errorf("with patterns=%v: the checker never required an alarm, so the scenario proves nothing", arePatterns)
 			}
 		})
 	}
 }
 
-func playScenes(t *testing.T, ofEachKind uint64, withStrangers ...bool) {
-	demands := map[verdict]int{}
-	plays := 0
-	kinds := uint64(len(sceneKinds))
+func playScenarios(t *testing.T, ofEachKind uint64, withStrangers ...bool) {
+	expectations := map[expectation]int{}
+	runs := 0
+	kinds := uint64(len(scenarioKinds))
 	for seed := range ofEachKind * kinds {
-		kind := sceneKinds[seed%kinds]
+		kind := scenarioKinds[seed%kinds]
 		for _, hasStrangers := range withStrangers {
 			t.Run(fmt.Sprintf("%s,seed=%d,strangers=%v", kind.name, seed, hasStrangers), func(t *testing.T) {
-				plays++
+				runs++
 				synctest.Test(t, func(t *testing.T) {
-					for demand := range drawScene(t, kind, seed).play(hasStrangers) {
-						demands[demand]++
+					for expected := range drawScenario(t, kind, seed).play(hasStrangers) {
+						expectations[expected]++
 					}
 				})
 			})
 		}
 	}
 
-	if least := plays / 6; demands[mustAlarm] < least || demands[mustBeCalm] < least {
-		t.Errorf("the judge demanded an alarm in %d plays and calm in %d; want %d of each at least, or it shows nothing",
-			demands[mustAlarm], demands[mustBeCalm], least)
+	if least := runs / 6; expectations[mustAlarm] < least || expectations[mustNotAlarm] < least {
+		t.Errorf("the checker required an alarm in %d runs and no alarm in %d; want at least %d of each, or the test proves nothing",
+			expectations[mustAlarm], expectations[mustNotAlarm], least)
 	}
-	t.Logf("%d plays, of which %d demanded an alarm", plays, demands[mustAlarm])
+	t.Logf("%d runs, of which %d required an alarm", runs, expectations[mustAlarm])
 }
 
-// scene is the story of one gateway.
-type scene struct {
-	*watched
+// scenario is one run of a gateway with its customers and a fault.
+type scenario struct {
+	*watchedGateway
 	script
 	seed      uint64
-	customers []*sceneCustomer
+	customers []*scenarioCustomer
 
 	clients  sync.WaitGroup
 	brokeAt  time.Time // set before isBroken
@@ -94,10 +94,10 @@ type scene struct {
 type sender struct {
 	customer int
 	route    string
-	share    float64 // its part of the route's requests
+	share    float64 // its fraction of the route's requests
 }
 
-func (s *scene) senders() (all []sender) {
+func (s *scenario) senders() (all []sender) {
 	for i, c := range s.customers {
 		if s.endpoints == 0 {
 			all = append(all, sender{i, "/search", c.share})
@@ -112,30 +112,31 @@ func (s *scene) senders() (all []sender) {
 	return all
 }
 
-// play runs the scene, and judges each second. It returns what the judge has demanded.
-func (s *scene) play(hasStrangers bool) map[verdict]bool {
+// play runs the scenario and checks the status every second. It returns the set of expectations that the checker had.
+func (s *scenario) play(hasStrangers bool) map[expectation]bool {
 	ctx, stop := context.WithCancel(s.t.Context())
 	defer s.clients.Wait()
 	defer stop()
 
 	for i, from := range s.senders() {
-		s.request(from, 1)                                                                                  // so that all are known when the fault begins
+		// Send one request now, so that status knows every customer when the fault begins.
+		s.request(from, 1)
 		s.clients.Go(func() { s.keepSending(ctx, from, dice{rand.New(rand.NewPCG(s.seed, uint64(1+i)))}) }) //nolint:gosec // an index
 	}
 	if hasStrangers {
-		s.clients.Go(func() { s.intrude(ctx) })
+		s.clients.Go(func() { s.sendHostileTraffic(ctx) })
 	}
 
-	demands := map[verdict]bool{}
+	expectations := map[expectation]bool{}
 	watch := func(d time.Duration) {
 		for end := time.Now().Add(d); time.Now().Before(end) && !s.t.Failed(); {
 			time.Sleep(min(time.Second, time.Until(end)))
 			synctest.Wait()
 
 			problems := s.monitor().Problems()
-			demand, why := s.tally.judge(time.Now(), len(problems) > 0)
-			demands[demand] = true
-			if (demand == mustAlarm && len(problems) == 0) || (demand == mustBeCalm && len(problems) > 0) {
+			expected, why := s.tally.check(time.Now(), len(problems) > 0)
+			expectations[expected] = true
+			if (expected == mustAlarm && len(problems) == 0) || (expected == mustNotAlarm && len(problems) > 0) {
 				s.t.Errorf("at %s, %s, but the problems are %v\nthe fault began at %s, in %+v",
 					time.Now().Format(time.TimeOnly), why, problems, s.brokeAt.Format(time.TimeOnly), s.script)
 			}
@@ -148,10 +149,10 @@ func (s *scene) play(hasStrangers bool) map[verdict]bool {
 	s.setBroken(false)
 	s.isSilent.Store(s.endsInSilence)
 	watch(6 * time.Minute)
-	return demands
+	return expectations
 }
 
-func (s *scene) beginFault() {
+func (s *scenario) beginFault() {
 	s.brokeAt = time.Now()
 	s.setBroken(true)
 
@@ -164,7 +165,7 @@ func (s *scene) beginFault() {
 	}
 }
 
-func (s *scene) setBroken(isBroken bool) {
+func (s *scenario) setBroken(isBroken bool) {
 	s.isBroken.Store(isBroken)
 	if s.fault.secret != nil {
 		s.tally.noteRestart()
@@ -182,7 +183,7 @@ func (s *scene) setBroken(isBroken bool) {
 	}
 }
 
-func (s *scene) keepSending(ctx context.Context, from sender, d dice) {
+func (s *scenario) keepSending(ctx context.Context, from sender, d dice) {
 	usual := float64(time.Minute) / (s.perMinute * from.share)
 	for pause := usual * d.Float64(); wait.Sleep(ctx, time.Duration(pause)) && !s.isSilent.Load(); {
 		pause = usual * (0.8 + 0.4*d.Float64())
@@ -190,24 +191,24 @@ func (s *scene) keepSending(ctx context.Context, from sender, d dice) {
 			s.clients.Go(func() { s.request(from, 0) })
 		}
 
-		luck := d.Float64()
+		roll := d.Float64()
 		if s.doesNotWait {
-			s.clients.Go(func() { s.request(from, luck) })
-		} else if !s.request(from, luck) {
+			s.clients.Go(func() { s.request(from, roll) })
+		} else if !s.request(from, roll) {
 			pause *= s.slowdown
 		}
 	}
 }
 
-// request sends a customer's request, and reports whether the response was good. luck is between 0 and 1. It picks the
-// credential, and a request with little of it is hit by what hits only some.
-func (s *scene) request(from sender, luck float64) bool {
+// request sends a customer's request and reports whether it succeeded. roll is a number from 0 to 1 that selects the
+// credential. A partial fault affects the requests with the lowest rolls.
+func (s *scenario) request(from sender, roll float64) bool {
 	c := s.customers[from.customer]
-	respond := s.apiFor(from, luck)
+	respond := s.apiFor(from, roll)
 	path := s.nextPath(from)
 
-	// An API that is reached at all responds to preflights. The manual admits that status misses one that keeps crashing, if
-	// browsers get no further than their preflights.
+	// Any reachable API responds to preflights. As the manual notes, status misses an API that keeps crashing if browsers
+	// never get past their preflights.
 	isDownForAll := s.fault.name == apiIsGone.name && s.hitsAll() && s.share == 1 && s.usual == nil
 	status := http.StatusOK
 	switch {
@@ -217,8 +218,8 @@ func (s *scene) request(from sender, luck float64) bool {
 		status = s.sendPreflight(respondWith(http.StatusOK), path)
 	}
 
-	headers := []string{"X-Api-Key", c.keys[int(luck*float64(len(c.keys)-1))]}
-	if s.isOneStranger && from.route == "/orders" {
+	headers := []string{"X-Api-Key", c.keys[int(roll*float64(len(c.keys)-1))]}
+	if s.isUserAnonymous && from.route == "/orders" {
 		headers = nil
 	}
 
@@ -240,20 +241,20 @@ func (s *scene) request(from sender, luck float64) bool {
 }
 
 // apiFor returns what the API does with a request now.
-func (s *scene) apiFor(from sender, luck float64) api {
+func (s *scenario) apiFor(from sender, roll float64) api {
 	isDown := s.isBroken.Load() && s.fault.api != nil && (s.up == 0 || time.Since(s.brokeAt)%(s.down+s.up) < s.down)
 	switch {
 	case from.route != "/orders":
-	case isDown && s.customers[from.customer].isVictim && luck < s.share:
+	case isDown && s.customers[from.customer].isVictim && roll < s.share:
 		return s.fault.api
-	case s.usual != nil && luck < 0.9:
+	case s.usual != nil && roll < 0.9:
 		return s.usual
 	}
 	return respondWith(http.StatusOK)
 }
 
-// intrude sends what a stranger can, who knows the customers' ids and anon keys and has a project of its own.
-func (s *scene) intrude(ctx context.Context) {
+// sendHostileTraffic acts as an outsider who knows the customers' IDs and anon keys, and who has a project of their own.
+func (s *scenario) sendHostileTraffic(ctx context.Context) {
 	random := rand.New(rand.NewPCG(s.seed, math.MaxUint64))
 	var credentials []string
 	for _, c := range s.customers {
@@ -262,14 +263,15 @@ func (s *scene) intrude(ctx context.Context) {
 			mint(s.t, secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New()}))
 	}
 
-	// It sticks to one trick, so that its own requests don't cancel each other.
+	// The outsider provokes the same status every time, so that its requests don't cancel each other out.
 	status := []int{http.StatusOK, http.StatusInternalServerError, eventcode.StatusClientLeft}[random.IntN(3)]
 	if s.browsers && s.fault.name == apiIsGone.name {
 		status = http.StatusUnauthorized // nobody gets a good response from an API that is down
 	}
 
-	// Strangers do decide on an optional route that no customer has used since a restart, or since the route came back.
-	customersVote := !s.isOneStranger && s.fault.secret == nil && !s.fault.dropsRoutes
+	// Unauthenticated requests do determine the status of an optional-auth route that no customer has used since a restart,
+	// or since the route was restored.
+	customersVote := !s.isUserAnonymous && s.fault.secret == nil && !s.fault.dropsRoutes
 
 	for wait.Sleep(ctx, time.Duration(random.Int64N(int64(2*time.Second)))) {
 		path := []string{"/orders", "/search", "/wp-login.php"}[random.IntN(3)]

@@ -18,24 +18,24 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
-// script is what a seed draws: who sends what, and what goes wrong.
+// script holds a scenario's random parameters: who sends what, and what goes wrong.
 type script struct {
 	customerCount int
 	victims       float64 // share of the customers that a fault hits, if it can tell them apart
-	skew          float64 // factor between the busiest and the quietest customer, at most
-	users         int     // number of users' tokens of each customer; 0 for one service key
+	skew          float64 // maximum ratio between the busiest and the quietest customer's traffic
+	users         int     // number of user tokens per customer; 0 for one service key
 
-	perMinute     float64 // sends of all customers to each route
-	burst         int     // number of requests in one send
-	slowdown      float64 // factor by which a customer's pause changes after a bad response
-	doesNotWait   bool    // true if a customer goes on sending while its requests wait
-	browsers      bool    // true if each request needs a preflight
-	hasOneUser    bool    // true if only the first customer uses /orders
-	isOneStranger bool    // true if that user sends no credential
-	endpoints     int     // number of routes below /orders that share its requests evenly; if it's above 0, /search has none
-	arePatterns   bool    // true if those routes are patterns
+	perMinute       float64 // bursts per minute to each route, from all customers together
+	burst           int     // number of requests per burst
+	slowdown        float64 // factor by which a customer's pause changes after a bad response
+	doesNotWait     bool    // true if a customer keeps sending while earlier requests are in flight
+	browsers        bool    // true if each request needs a preflight
+	hasOneUser      bool    // true if only the first customer uses /orders
+	isUserAnonymous bool    // true if that user sends no credential
+	endpoints       int     // number of routes below /orders that share its requests evenly; if it's above 0, /search has none
+	arePatterns     bool    // true if those routes are patterns
 
-	fault         sceneFault
+	fault         scenarioFault
 	lasts         time.Duration
 	share         float64       // share of a victim's requests to /orders that fail
 	down, up      time.Duration // the two phases of an API that keeps crashing; both 0 if it stays down
@@ -46,23 +46,23 @@ type script struct {
 	isAlarmOff bool // true if /orders has alarm: false
 }
 
-// sceneFault says what is different while the fault lasts.
-type sceneFault struct {
+// scenarioFault describes what changes while the fault lasts.
+type scenarioFault struct {
 	name   string
-	api    api                 // what a victim's request to /orders gets
-	policy func(*scene) string // the policy
+	api    api                    // what a victim's request to /orders gets
+	policy func(*scenario) string // returns the policy during the fault
 	secret []byte
 
 	dropsRoutes bool // true if status stops watching the routes, and so forgets their votes
 }
 
 const (
-	sceneRoutes = `routes:
+	scenarioRoutes = `routes:
   /orders: {upstream: "http://127.0.0.1:1", auth: optional, key_header: X-Api-Key, alarm: %v}
   /search: {upstream: "http://127.0.0.1:1", auth: required, key_header: X-Api-Key}
 `
 	needsPermission = "{roles: [service_role], permissions: [orders.new]}"
-	sceneTimeout    = 30 * time.Second
+	scenarioTimeout = 30 * time.Second
 )
 
 func after(d time.Duration, status int) api {
@@ -72,33 +72,33 @@ func after(d time.Duration, status int) api {
 	}
 }
 
-// hang is an API that never responds, to clients that wait for so long.
-func hang(patience time.Duration) sceneFault {
+// hang returns a fault in which the API never responds and clients give up after patience, unless the gateway times out first.
+func hang(patience time.Duration) scenarioFault {
 	name := fmt.Sprint("hangs, with a patience of ", patience.Round(time.Millisecond))
-	if patience > sceneTimeout {
-		return sceneFault{name: name, api: after(sceneTimeout, http.StatusGatewayTimeout)}
+	if patience > scenarioTimeout {
+		return scenarioFault{name: name, api: after(scenarioTimeout, http.StatusGatewayTimeout)}
 	}
-	return sceneFault{name: name, api: after(patience, eventcode.StatusClientLeft)}
+	return scenarioFault{name: name, api: after(patience, eventcode.StatusClientLeft)}
 }
 
-func editRoutes(replacements ...string) func(*scene) string {
-	return func(s *scene) string { return strings.NewReplacer(replacements...).Replace(s.listing(true)) }
+func editRoutes(replacements ...string) func(*scenario) string {
+	return func(s *scenario) string { return strings.NewReplacer(replacements...).Replace(s.listing(true)) }
 }
 
 var (
-	apiErrs       = sceneFault{name: "500", api: respondWith(http.StatusInternalServerError)}
-	apiIsGone     = sceneFault{name: "unreachable", api: respondWith(http.StatusBadGateway)}
-	secretChanges = sceneFault{name: "wrong secret", secret: bytes.Repeat([]byte("w"), 32)}
-	onlyRestart   = sceneFault{name: "only a restart", secret: secret}
+	apiErrs       = scenarioFault{name: "500", api: respondWith(http.StatusInternalServerError)}
+	apiIsGone     = scenarioFault{name: "unreachable", api: respondWith(http.StatusBadGateway)}
+	secretChanges = scenarioFault{name: "wrong secret", secret: bytes.Repeat([]byte("w"), 32)}
+	onlyRestart   = scenarioFault{name: "only a restart", secret: secret}
 
-	apiFaults = []sceneFault{
+	apiFaults = []scenarioFault{
 		apiErrs, apiIsGone, hang(2 * time.Second),
 		{name: "hangs until the timeout", api: after(5*time.Second, http.StatusGatewayTimeout)},
 		{name: "421", api: respondWith(http.StatusMisdirectedRequest)},
 	}
-	sceneFaults = append([]sceneFault{
+	scenarioFaults = append([]scenarioFault{
 		secretChanges, onlyRestart,
-		{name: "unlisted", policy: func(s *scene) string { return s.listing(false) }},
+		{name: "unlisted", policy: func(s *scenario) string { return s.listing(false) }},
 		{
 			name: "deny", dropsRoutes: true,
 			policy: editRoutes("optional", "deny", "required", "deny", `upstream: "http://127.0.0.1:1", `, "", ", key_header: X-Api-Key", ""),
@@ -111,7 +111,7 @@ var (
 
 type dice struct{ *rand.Rand }
 
-// between makes small values as likely as large ones.
+// between returns a log-uniform random value, so every order of magnitude is equally likely.
 func (d dice) between(low, high float64) float64 { return low * math.Pow(high/low, d.Float64()) }
 
 func (d dice) seconds(low, high float64) time.Duration {
@@ -122,21 +122,21 @@ func (d dice) isHeads() bool { return d.IntN(2) == 0 }
 
 func oneOf[T any](d dice, all ...T) T { return all[d.IntN(len(all))] }
 
-// sceneKind changes a script of steady traffic, whose fault hits all of a victim's requests.
-type sceneKind struct {
+// scenarioKind is a variation on the default script, in which traffic is steady and the fault hits all of a victim's requests.
+type scenarioKind struct {
 	name string
 	vary func(*script, dice)
 }
 
-var sceneKinds = append(steadyKinds(),
-	sceneKind{"short fault", makeBrief},
-	sceneKind{"crashing API", func(s *script, d dice) {
+var scenarioKinds = append(steadyKinds(),
+	scenarioKind{"short fault", makeBrief},
+	scenarioKind{"crashing API", func(s *script, d dice) {
 		s.keepBusy(d)
 		s.fault = oneOf(d, apiErrs, apiIsGone)
 		s.down = d.seconds(22, 28)
 		s.up = d.seconds(3, 8)
 	}},
-	sceneKind{"bursts", func(s *script, d dice) {
+	scenarioKind{"bursts", func(s *script, d dice) {
 		s.customerCount = 1 + d.IntN(5)
 		s.skew = 1
 		s.perMinute = float64(s.customerCount) / d.between(1, 4)
@@ -146,36 +146,36 @@ var sceneKinds = append(steadyKinds(),
 			makeBrief(s, d)
 		}
 	}},
-	sceneKind{"one customer's route", leaveToOneUser},
-	sceneKind{"a stranger's route", func(s *script, d dice) {
+	scenarioKind{"one customer's route", leaveToOneUser},
+	scenarioKind{"a stranger's route", func(s *script, d dice) {
 		leaveToOneUser(s, d)
-		s.isOneStranger = true
+		s.isUserAnonymous = true
 	}},
-	sceneKind{"a share fails", func(s *script, d dice) {
+	scenarioKind{"a share fails", func(s *script, d dice) {
 		s.keepBusy(d)
 		s.fault = oneOf(d, apiFaults...)
 		s.share = oneOf(d, 0.1, 0.4, 0.8, 0.8, 0.8)
 	}},
-	sceneKind{"patience", func(s *script, d dice) {
+	scenarioKind{"patience", func(s *script, d dice) {
 		s.fault = hang(time.Duration(d.between(0.1, 90) * float64(time.Second)))
 		if d.isHeads() { // a cache serves the others
 			s.keepBusy(d)
 			s.share = 0.8
 		}
 	}},
-	sceneKind{"many users", func(s *script, d dice) {
+	scenarioKind{"many users", func(s *script, d dice) {
 		s.keepBusy(d)
 		s.customerCount = 1 + d.IntN(2)
 		s.skew = 1
 		s.users = int(d.between(300, 2000))
 		s.fault = oneOf(d, secretChanges, secretChanges, onlyRestart)
 	}},
-	sceneKind{"looks bad", lookBad},
-	sceneKind{"looks bad, but is exempt", func(s *script, d dice) {
+	scenarioKind{"looks bad", lookBad},
+	scenarioKind{"looks bad, but is exempt", func(s *script, d dice) {
 		lookBad(s, d)
 		s.isAlarmOff = true
 	}},
-	sceneKind{"many routes", func(s *script, d dice) {
+	scenarioKind{"many routes", func(s *script, d dice) {
 		s.endpoints = int(d.between(2, 100))
 		s.arePatterns = d.isHeads()
 		s.fault = oneOf(d, apiFaults...)
@@ -185,9 +185,9 @@ var sceneKinds = append(steadyKinds(),
 	}},
 )
 
-func steadyKinds() (kinds []sceneKind) {
-	for _, fault := range sceneFaults {
-		kinds = append(kinds, sceneKind{fault.name, func(s *script, _ dice) { s.fault = fault }})
+func steadyKinds() (kinds []scenarioKind) {
+	for _, fault := range scenarioFaults {
+		kinds = append(kinds, scenarioKind{fault.name, func(s *script, _ dice) { s.fault = fault }})
 	}
 	return kinds
 }
@@ -196,7 +196,7 @@ func makeBrief(s *script, d dice) {
 	s.lasts = d.seconds(0.5, 19.9)
 	s.firstBurst = oneOf(d, 0, 12, 40)
 	s.endsInSilence = d.isHeads()
-	if d.isHeads() { // each customer retries a few times a second
+	if d.isHeads() { // each customer retries a few times per second
 		s.slowdown = s.perMinute / float64(s.customerCount) / 200
 	}
 }
@@ -209,12 +209,12 @@ func leaveToOneUser(s *script, d dice) {
 	}
 }
 
-// lookBad makes /orders a route for long polls, for "503 until ready", or for guessing passwords.
+// lookBad makes errors normal on /orders, as on a route for long polling, "503 until ready" or password guessing.
 func lookBad(s *script, d dice) {
 	s.usual = oneOf(d, after(25*time.Second, eventcode.StatusClientLeft), respondWith(http.StatusServiceUnavailable), respondWith(http.StatusUnauthorized))
 }
 
-// keepBusy gives a script the traffic and the time that a partial failure needs in order to show.
+// keepBusy gives a script enough traffic and time for a partial failure to be detected.
 func (s *script) keepBusy(d dice) {
 	s.perMinute = d.between(300, 400)
 	s.slowdown = 1
@@ -223,13 +223,13 @@ func (s *script) keepBusy(d dice) {
 	s.lasts = d.seconds(240, 300)
 }
 
-func drawScene(t *testing.T, kind sceneKind, seed uint64) *scene {
+func drawScenario(t *testing.T, kind scenarioKind, seed uint64) *scenario {
 	t.Helper()
 	d := dice{rand.New(rand.NewPCG(seed, 0))}
-	s := &scene{seed: seed, script: script{
+	s := &scenario{seed: seed, script: script{
 		customerCount: int(d.between(1, 51)), victims: oneOf(d, 1, 1, 1, 0.7, 0.3, 0), skew: d.between(1, 10),
 		perMinute: d.between(3, 600), burst: 1,
-		fault: oneOf(d, sceneFaults...), lasts: d.seconds(12, 552), share: 1,
+		fault: oneOf(d, scenarioFaults...), lasts: d.seconds(12, 552), share: 1,
 	}}
 	s.slowdown = oneOf(d, 1, d.between(1, s.perMinute/3))
 	kind.vary(&s.script, d)
@@ -237,7 +237,7 @@ func drawScene(t *testing.T, kind sceneKind, seed uint64) *scene {
 
 	var total float64
 	for i := range s.customerCount {
-		c := newSceneCustomer(t, derivedID(uuid.Nil, seed, i), s.users)
+		c := newScenarioCustomer(t, derivedID(uuid.Nil, seed, i), s.users)
 		c.share = d.between(1, s.skew)
 		c.isVictim = i == 0 || d.Float64() < s.victims
 		s.customers = append(s.customers, c)
@@ -247,27 +247,27 @@ func drawScene(t *testing.T, kind sceneKind, seed uint64) *scene {
 		c.share /= total
 	}
 
-	s.watched = newWatched(t, s.listing(true))
+	s.watchedGateway = newWatchedGateway(t, s.listing(true))
 	return s
 }
 
-type sceneCustomer struct {
+type scenarioCustomer struct {
 	id       uuid.UUID
 	keys     []string // a service key, or the tokens of its users
 	anonKey  string
-	share    float64 // its part of the requests
+	share    float64 // its fraction of all requests
 	isVictim bool    // true if a fault that hits only some customers hits this one
 	sent     atomic.Int64
 }
 
-// derivedID replaces a random id. Status breaks ties by id, so the seed has to determine the ids too.
+// derivedID returns a deterministic ID. Status breaks ties by ID, so the seed must determine the IDs too.
 func derivedID(parent uuid.UUID, numbers ...any) uuid.UUID {
 	return uuid.NewSHA1(parent, fmt.Append(nil, numbers...))
 }
 
-func newSceneCustomer(t *testing.T, id uuid.UUID, users int) *sceneCustomer {
+func newScenarioCustomer(t *testing.T, id uuid.UUID, users int) *scenarioCustomer {
 	t.Helper()
-	c := &sceneCustomer{id: id}
+	c := &scenarioCustomer{id: id}
 	c.anonKey = mint(t, secret, auth.Grant{Kind: auth.Anon, Project: c.id})
 
 	for i := range users {
@@ -281,7 +281,7 @@ func newSceneCustomer(t *testing.T, id uuid.UUID, users int) *sceneCustomer {
 }
 
 // listing returns a policy that lists the customers.
-func (s *scene) listing(withVictims bool) string {
+func (s *scenario) listing(withVictims bool) string {
 	text := s.routeSection() + "unlisted_projects: deny\nprojects:\n  " + uuid.Max.String() + ": {}\n"
 	for _, c := range s.customers {
 		if withVictims || !c.isVictim {
@@ -291,9 +291,9 @@ func (s *scene) listing(withVictims bool) string {
 	return text
 }
 
-func (s *scene) routeSection() string {
-	text := fmt.Sprintf(sceneRoutes, !s.isAlarmOff)
-	if s.endpoints > 0 { // strangers would decide on an open route that no customer uses
+func (s *scenario) routeSection() string {
+	text := fmt.Sprintf(scenarioRoutes, !s.isAlarmOff)
+	if s.endpoints > 0 { // unauthenticated requests would determine the status of an open route that no customer uses
 		text = strings.Replace(text, "optional", "required", 1)
 	}
 
@@ -308,16 +308,16 @@ func (s *scene) routeSection() string {
 }
 
 // nextPath returns the path of a sender's next request.
-func (s *scene) nextPath(from sender) string {
+func (s *scenario) nextPath(from sender) string {
 	if s.endpoints == 0 {
 		return from.route
 	}
 
-	// Each customer takes the routes in turn, and begins at another one.
+	// Each customer cycles through the routes, starting at a different offset.
 	turn := 7*from.customer + int(s.customers[from.customer].sent.Add(1))
 	return fmt.Sprintf("%s/%d/item", from.route, turn%s.endpoints)
 }
 
-func (s *scene) hitsAll() bool {
-	return !slices.ContainsFunc(s.customers, func(c *sceneCustomer) bool { return !c.isVictim })
+func (s *scenario) hitsAll() bool {
+	return !slices.ContainsFunc(s.customers, func(c *scenarioCustomer) bool { return !c.isVictim })
 }
