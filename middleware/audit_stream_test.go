@@ -46,8 +46,8 @@ func endStreams(t *testing.T, setting string, count int, like *Record, end strea
 var streamingCustomer = Caller{Principal: auth.Principal{Kind: auth.ServiceRole}}
 
 func TestEndEvent_HasSameDestinationAsTheRequestEvent(t *testing.T) {
-	const sent = 2 * strangerLines
-	const some = strangerLines + 1 // the cap, plus the summary line
+	const sent = 2 * cappedLines
+	const some = cappedLines + 1 // the cap, plus the summary line
 	var (
 		success = &Record{Status: 200, Caller: streamingCustomer}
 		fenced  = &Record{Status: 200, Caller: streamingCustomer, Has: Headers{Fence: true}}
@@ -69,15 +69,15 @@ func TestEndEvent_HasSameDestinationAsTheRequestEvent(t *testing.T) {
 		logged, stored int
 	}{
 		"all":                                {configs.AuditAll, success, byAPI, 0, sent, sent},
-		"all, cut off at once":               {configs.AuditAll, success, byClient, 0, sent, sent},
+		"all, cut off immediately":           {configs.AuditAll, success, byClient, 0, sent, sent},
 		"all, by the policy":                 {configs.AuditAll, success, byPolicy, 0, sent, sent},
-		"all, without a credential":          {configs.AuditAll, &Record{Status: 200}, byAPI, 0, sent, strangerLines},
+		"all, without a credential":          {configs.AuditAll, &Record{Status: 200}, byAPI, 0, sent, cappedLines},
 		"all, interrupted":                   {configs.AuditAll, success, interrupted, 0, some, some},
 		"all, interrupted with a cost":       {configs.AuditAll, success, interrupted, 5, sent, sent},
 		"all, cut off by a shutdown":         {configs.AuditAll, success, cutOff, 0, sent, sent},
 		"errors":                             {configs.AuditErrors, success, byClient, 5, 0, 0},
 		"errors, fenced":                     {configs.AuditErrors, fenced, byPolicy, 0, sent, sent},
-		"errors, a flood of the API's 404":   {configs.AuditErrors, refused, byAPI, 0, sent, strangerLines},
+		"errors, a flood of the API's 404":   {configs.AuditErrors, refused, byAPI, 0, sent, cappedLines},
 		"errors, by the policy":              {configs.AuditErrors, success, byPolicy, 0, some, some},
 		"errors, by a shutdown":              {configs.AuditErrors, success, stopped, 0, some, some},
 		"strict":                             {configs.AuditErrors, begun, byAPI, 0, sent, 0},

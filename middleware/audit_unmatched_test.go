@@ -70,16 +70,16 @@ func TestAudit_MasksSecretsInUnmatchedPath(t *testing.T) {
 func TestAudit_CapsUnmatchedPathsDespiteValidKey(t *testing.T) {
 	f := newObservedFixture(t)
 	f.records.Strict = true // raises the cap for a valid key's other refusals
-	for range 2 * strangerLines {
+	for range 2 * cappedLines {
 		f.send(http.MethodGet, "/locks/a/b", "")
 	}
-	if got := len(f.records.Recent()); got != strangerLines {
-		t.Errorf("got %d events for %d requests, want %d", got, 2*strangerLines, strangerLines)
+	if got := len(f.records.Recent()); got != cappedLines {
+		t.Errorf("got %d events for %d requests, want %d", got, 2*cappedLines, cappedLines)
 	}
 
 	f.key = "invalid"
 	f.send(http.MethodGet, "/locks/a", "")
-	if got := len(f.records.Recent()); got != strangerLines+1 {
-		t.Errorf("got %d events after a 401, want %d: the 404s must not hide it", got, strangerLines+1)
+	if got := len(f.records.Recent()); got != cappedLines+1 {
+		t.Errorf("got %d events after a 401, want %d: the 404s must not hide it", got, cappedLines+1)
 	}
 }

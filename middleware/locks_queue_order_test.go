@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// intercept calls before ahead of each store command. If it returns an error, the command doesn't reach the store.
+// intercept installs a hook that runs before each store command. If the hook returns an error, the command doesn't reach the store.
 func (w *waitingTest) intercept(before func(*ratelimit.Charge, lockcore.Command) error) {
 	w.store.before.Store(&before)
 }

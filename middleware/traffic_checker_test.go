@@ -22,15 +22,15 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-var statusScenes = flag.Uint64("status-scenes", 6, "number of scenes of each kind that TestStatus_AgreesWithTheClientsInManyScenes draws")
+var statusScenarios = flag.Uint64("status-scenarios", 6, "number of scenarios of each kind to run in TestStatus_AgreesWithTheClientsInManyScenarios")
 
 // Each scenario has customers, a request rate, and a fault with a start and an end. The checker knows none of that. It only
 // compares the problems that the gateway reports with the responses that the customers got (see tally).
 func TestStatus_AgreesWithTheClients(t *testing.T) { playScenarios(t, 1, true) }
 
-func TestStatus_AgreesWithTheClientsInManyScenes(t *testing.T) {
+func TestStatus_AgreesWithTheClientsInManyScenarios(t *testing.T) {
 	testkit.Long(t)
-	playScenarios(t, *statusScenes, false, true)
+	playScenarios(t, *statusScenarios, false, true)
 }
 
 // No single route has enough of these requests to show the outage.
@@ -51,17 +51,17 @@ func TestStatus_SeesAnOutageThatIsSpreadOverManyRoutes(t *testing.T) {
 	}
 }
 
-func playScenarios(t *testing.T, ofEachKind uint64, withStrangers ...bool) {
+func playScenarios(t *testing.T, ofEachKind uint64, withOutsider ...bool) {
 	expectations := map[expectation]int{}
 	runs := 0
 	kinds := uint64(len(scenarioKinds))
 	for seed := range ofEachKind * kinds {
 		kind := scenarioKinds[seed%kinds]
-		for _, hasStrangers := range withStrangers {
-			t.Run(fmt.Sprintf("%s,seed=%d,strangers=%v", kind.name, seed, hasStrangers), func(t *testing.T) {
+		for _, hasOutsider := range withOutsider {
+			t.Run(fmt.Sprintf("%s,seed=%d,outsider=%v", kind.name, seed, hasOutsider), func(t *testing.T) {
 				runs++
 				synctest.Test(t, func(t *testing.T) {
-					for expected := range drawScenario(t, kind, seed).play(hasStrangers) {
+					for expected := range drawScenario(t, kind, seed).play(hasOutsider) {
 						expectations[expected]++
 					}
 				})
@@ -113,7 +113,7 @@ func (s *scenario) senders() (all []sender) {
 }
 
 // play runs the scenario and checks the status every second. It returns the set of expectations that the checker had.
-func (s *scenario) play(hasStrangers bool) map[expectation]bool {
+func (s *scenario) play(hasOutsider bool) map[expectation]bool {
 	ctx, stop := context.WithCancel(s.t.Context())
 	defer s.clients.Wait()
 	defer stop()
@@ -123,7 +123,7 @@ func (s *scenario) play(hasStrangers bool) map[expectation]bool {
 		s.request(from, 1)
 		s.clients.Go(func() { s.keepSending(ctx, from, dice{rand.New(rand.NewPCG(s.seed, uint64(1+i)))}) }) //nolint:gosec // an index
 	}
-	if hasStrangers {
+	if hasOutsider {
 		s.clients.Go(func() { s.sendHostileTraffic(ctx) })
 	}
 

@@ -147,7 +147,7 @@ var scenarioKinds = append(steadyKinds(),
 		}
 	}},
 	scenarioKind{"one customer's route", leaveToOneUser},
-	scenarioKind{"a stranger's route", func(s *script, d dice) {
+	scenarioKind{"an anonymous user's route", func(s *script, d dice) {
 		leaveToOneUser(s, d)
 		s.isUserAnonymous = true
 	}},
