@@ -71,7 +71,7 @@ func TestRepeatedMerges_FirstOneWins(t *testing.T) {
 	}
 }
 
-func TestRepeatedMerges_TooComplexToCompareStillLoad(t *testing.T) {
+func TestRepeatedMerges_LoadEvenIfTooComplexToCompare(t *testing.T) {
 	// huge returns a list that expands to 2^30 values.
 	huge := func(name string) string {
 		list := "x"

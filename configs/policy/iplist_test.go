@@ -9,14 +9,14 @@ import (
 	"testing"
 )
 
-func TestIPList_AgreesWithItsEntries(t *testing.T) {
+func TestIPList_MatchesLinearSearchOnRandomLists(t *testing.T) {
 	var addresses []netip.Addr
 	for i := range 16 {
 		addresses = append(addresses, netip.MustParseAddr(fmt.Sprint("192.0.2.", i)), netip.MustParseAddr(fmt.Sprintf("::%x", i)))
 	}
 
 	random := rand.New(rand.NewPCG(1, 2))
-	draw := func(count int) (entries []netip.Prefix) {
+	randomEntries := func(count int) (entries []netip.Prefix) {
 		for range count {
 			address := addresses[random.IntN(len(addresses))]
 			entries = append(entries, netip.PrefixFrom(address, address.BitLen()-random.IntN(4)).Masked())
@@ -28,7 +28,7 @@ func TestIPList_AgreesWithItsEntries(t *testing.T) {
 	}
 
 	for range 2000 {
-		entries, others := draw(random.IntN(16)), draw(2)
+		entries, others := randomEntries(random.IntN(16)), randomEntries(2)
 		list := newIPList(entries)
 		covers := true
 		for _, address := range addresses {
@@ -44,7 +44,7 @@ func TestIPList_AgreesWithItsEntries(t *testing.T) {
 	}
 }
 
-func TestIPList_Spellings(t *testing.T) {
+func TestIPList_AcceptedNotations(t *testing.T) {
 	for _, test := range []struct {
 		list, address string
 		want          bool
@@ -66,7 +66,7 @@ func TestIPList_Spellings(t *testing.T) {
 	}
 }
 
-func TestIPList_Mistakes(t *testing.T) {
+func TestIPList_Errors(t *testing.T) {
 	tooMany := strings.Repeat("\n    - 192.0.2.1", maxIPEntries+1)
 	for list, want := range map[string]string{
 		"none":                     "must not be none or empty",
@@ -94,7 +94,7 @@ func TestIPList_Mistakes(t *testing.T) {
 	}
 }
 
-func TestIPList_PastedAsPublished(t *testing.T) {
+func TestIPList_ExplainsHowToFormatPastedBlocklist(t *testing.T) {
 	const header = "; A list of networks\n; Last-Modified: Tue, 1 Dec 2026 10:00:00 GMT\n"
 	const commented = "192.0.2.0/24 ; case 1\n198.51.100.0/24 ; case 2\n"
 	for _, list := range []string{
@@ -134,7 +134,7 @@ func TestBlockedIPs_WarnsAboutWholeInternalRanges(t *testing.T) {
 
 		warnings := strings.Join(p.Warnings(), "\n")
 		if strings.HasPrefix(warnings, "p:3: blocked_ips: "+entry+" covers") != wantsWarning || len(p.Warnings()) > 1 {
-			t.Errorf("blocking %s gave the warnings %q; want one about its line: %t", entry, warnings, wantsWarning)
+			t.Errorf("blocking %s: got warnings %q, want a warning for that line: %t", entry, warnings, wantsWarning)
 		}
 	}
 }

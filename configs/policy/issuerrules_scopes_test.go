@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// inRules returns a file with these rules, of which the first is on line 4.
+// inRules returns a policy with the given issuer rules, starting at line 4.
 func inRules(rules ...string) string {
 	return inIssuer("rules:\n    - " + strings.Join(rules, "\n    - "))
 }
@@ -15,7 +15,7 @@ func ruleForScope(scope, fields string) string {
 	return "{audience: api, project: PROJECT, scopes: " + scope + ", permissions: " + scope + ", " + fields + "}"
 }
 
-func TestScopes_WarnIfTheyDoNotAddUp(t *testing.T) {
+func TestScopes_WarnIfNoRuleCoversCombinedScopes(t *testing.T) {
 	orders, invoices := ruleForScope("orders", ""), ruleForScope("invoices", "")
 	forAny := strings.NewReplacer("audience: api", "any_audience: true").Replace
 	wantWarnings(t, map[string]string{
@@ -26,7 +26,7 @@ func TestScopes_WarnIfTheyDoNotAddUp(t *testing.T) {
 		inRules(orders, invoices): `5: {audience: ["api"], scopes: ["orders", "invoices"], project: ` + billing.String() +
 			`, permissions: ["orders", "invoices"]}`,
 
-		// The suggested rule must not admit more than the two do.
+		// The suggested rule must admit only tokens that match both original rules.
 		inRules(ruleForScope("orders", "subjects: [a, b], claims: {team: [x, y]}"), ruleForScope("invoices", "subjects: [b, c], claims: {ok: true}")): `5: ` +
 			`subjects: ["b"], claims: {"ok": ["true"], "team": ["x", "y"]}`,
 

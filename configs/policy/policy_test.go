@@ -34,7 +34,7 @@ func TestPolicy_Defaults(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got := policy.Project(billing)
 			if got.LocksPerMinute != 600 || got.Suspended || got.Name != "" || got.Revoked("") || got.Revoked("a") {
-				t.Errorf("got %+v", got)
+				t.Errorf("got project %+v, want the defaults", got)
 			}
 		})
 	}
@@ -50,14 +50,14 @@ func TestProject_RequestsPerMinute(t *testing.T) {
 		"empty policy":           {"{}", 0, Allow},
 		"other field":            {"default: {locks_per_minute: 7}", 0, Allow},
 		"default":                {defaults, 7, Refuse},
-		"project with its own":   {defaults + "projects: {" + billing.String() + ": {requests_per_minute: 9, when_store_unavailable: allow}}", 9, Allow},
+		"project override":       {defaults + "projects: {" + billing.String() + ": {requests_per_minute: 9, when_store_unavailable: allow}}", 9, Allow},
 		"project without limits": {defaults + "projects: {" + billing.String() + ": {name: a}}", 7, Refuse},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			got := parse(t, test.text).Project(billing)
 			if got.RequestsPerMinute != test.limit || got.WhenUnavailable != test.whenUnavailable {
-				t.Errorf("%d a minute, %s; want %d, %s", got.RequestsPerMinute, got.WhenUnavailable, test.limit, test.whenUnavailable)
+				t.Errorf("got %d requests per minute and when_store_unavailable %s, want %d and %s", got.RequestsPerMinute, got.WhenUnavailable, test.limit, test.whenUnavailable)
 			}
 		})
 	}
@@ -68,8 +68,8 @@ func TestProject_LocksPerMinute(t *testing.T) {
 		text           string
 		billing, other int64
 	}{
-		"default of the file":    {"default: {locks_per_minute: 7}\nprojects: {" + billing.String() + ": {name: a}}", 7, 7},
-		"project with its own":   {"default: {locks_per_minute: 7}\nprojects: {" + billing.String() + ": {locks_per_minute: 9}}", 9, 7},
+		"default section":        {"default: {locks_per_minute: 7}\nprojects: {" + billing.String() + ": {name: a}}", 7, 7},
+		"project override":       {"default: {locks_per_minute: 7}\nprojects: {" + billing.String() + ": {locks_per_minute: 9}}", 9, 7},
 		"default after projects": {"projects: {" + billing.String() + ": {}}\ndefault: {locks_per_minute: 7}", 7, 7},
 		"no default section":     {"projects: {" + billing.String() + ": {locks_per_minute: 1}}", 1, 600},
 		"maximum":                {"projects: {" + billing.String() + ": {locks_per_minute: 1000000000}}", 1_000_000_000, 600},
@@ -79,10 +79,10 @@ func TestProject_LocksPerMinute(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			policy := parse(t, test.text)
 			if got := policy.Project(billing).LocksPerMinute; got != test.billing {
-				t.Errorf("billing: %d a minute, want %d", got, test.billing)
+				t.Errorf("billing project: got %d locks per minute, want %d", got, test.billing)
 			}
 			if got := policy.Project(other).LocksPerMinute; got != test.other {
-				t.Errorf("other: %d a minute, want %d", got, test.other)
+				t.Errorf("other project: got %d locks per minute, want %d", got, test.other)
 			}
 		})
 	}
@@ -100,15 +100,15 @@ projects:
 `)
 	got := policy.Project(billing)
 	if got.Name != "Ünïcode: yes" || !got.Suspended {
-		t.Errorf("got %+v", got)
+		t.Errorf("billing project: got %+v, want it suspended and named as in the file", got)
 	}
 	for keyID, want := range map[string]bool{"key_a": true, "key_b": true, "key_c": true, "123": true, "key_d": false, "KEY_A": false, "": false} {
 		if got.Revoked(keyID) != want {
-			t.Errorf("Revoked(%q) is not %v", keyID, want)
+			t.Errorf("Revoked(%q) = %v, want %v", keyID, !want, want)
 		}
 	}
 	if another := policy.Project(other); another.Suspended || another.Revoked("key_a") {
-		t.Errorf("other: got %+v", another)
+		t.Errorf("other project: got %+v, want no suspension or revoked keys", another)
 	}
 }
 
@@ -121,10 +121,10 @@ func TestProject_DoesNotAllocate(t *testing.T) {
 			revoked := false
 			allocations := testing.AllocsPerRun(100, func() { revoked = policy.Project(billing).Revoked("b") || policy.Project(other).Suspended })
 			if allocations != 0 {
-				t.Errorf("%v allocations", allocations)
+				t.Errorf("looking up projects: got %v allocations, want 0", allocations)
 			}
 			if revoked != (policy != nil) {
-				t.Errorf("Revoked is %v", revoked)
+				t.Errorf("Revoked = %v, want %v", revoked, policy != nil)
 			}
 		})
 	}
@@ -136,9 +136,9 @@ func TestExamplePolicy(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := policy.Project(billing); got.Name != "billing" || got.LocksPerMinute != 1200 || !got.Revoked("key_2026_01") || got.Suspended {
-		t.Errorf("billing: got %+v", got)
+		t.Errorf("billing project: got %+v, want it active, named billing, with 1200 locks per minute and key_2026_01 revoked", got)
 	}
 	if got := policy.Project(other); got.LocksPerMinute != 600 || !got.Suspended {
-		t.Errorf("other: got %+v", got)
+		t.Errorf("other project: got %+v, want it suspended, with 600 locks per minute", got)
 	}
 }

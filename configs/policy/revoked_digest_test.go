@@ -11,7 +11,7 @@ func TestRevocationsDigest_CoversOnlyRevokedKeysAndSuspensions(t *testing.T) {
 	}
 
 	const base = "#1: {revoked_keys: [a, b]}, #2: {suspended: partly}"
-	const released = "3e8628b7a12a" // other releases compute the same
+	const released = "3e8628b7a12a" // the digest of base, which must not change between releases
 	for projects, wantSame := range map[string]bool{
 		base: true,
 		"#2: {suspended: true}, #1: {revoked_keys: [b, a, a], max_leases: 1}": true,
@@ -25,12 +25,12 @@ func TestRevocationsDigest_CoversOnlyRevokedKeysAndSuspensions(t *testing.T) {
 		"#1: {revoked_keys: [a, b], suspended: partly}, #2: {suspended: partly}": false,
 	} {
 		if got := digestOf(projects); (got == released) != wantSame {
-			t.Errorf("%s: got the digest %s; should it be %s: %t", projects, got, released, wantSame)
+			t.Errorf("projects %s: got digest %s, want it to equal %s: %t", projects, got, released, wantSame)
 		}
 	}
 
 	var withoutFile *Policy
 	if got, want := withoutFile.RevocationsDigest(), digestOf("#1: {revoked_keys: []}"); got != want {
-		t.Errorf("without a file: got the digest %q, want %q, as for an empty list", got, want)
+		t.Errorf("without a file: got digest %q, want %q, as for an empty list", got, want)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-func TestFilters_AddUpFromTheOutermostRoute(t *testing.T) {
+func TestFilters_AccumulateFromOutermostRoute(t *testing.T) {
 	parsed, err := policy.Parse("p", []byte(`routes:
   /admin/users: {}
   /admin: {filters: [office, helmet, office]}
@@ -27,7 +27,7 @@ func TestFilters_AddUpFromTheOutermostRoute(t *testing.T) {
 	}
 	for _, route := range parsed.Routes() {
 		if got := strings.Join(route.Filters.Value, " "); got != want[route.Prefix] {
-			t.Errorf("%s has the filters %q, want %q", route.Prefix, got, want[route.Prefix])
+			t.Errorf("route %s: got filters %q, want %q", route.Prefix, got, want[route.Prefix])
 		}
 	}
 }
@@ -45,7 +45,7 @@ func TestFilters_Mistakes(t *testing.T) {
 	} {
 		_, err := policy.Parse("p", []byte("routes: {/: {filters: [helmet]}, /a: {filters: "+value+"}}"))
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("filters: %s gets the error %v, want one with %q", value, err, want)
+			t.Errorf("parsing filters: %s: got error %v, want one containing %q", value, err, want)
 		}
 	}
 }
@@ -57,7 +57,7 @@ func TestFilters_WarnsAboutWordsLikeNone(t *testing.T) {
 			t.Fatalf("filters: %s: %v", value, err)
 		}
 		if got := strings.Join(parsed.Warnings(), "\n"); strings.Contains(got, "write none") != want {
-			t.Errorf("filters: %s gets the warnings %q; want one that names none: %t", value, got, want)
+			t.Errorf("parsing filters: %s: got warnings %q, want advice to write none: %t", value, got, want)
 		}
 	}
 }

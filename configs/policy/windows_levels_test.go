@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestWindows_OfOtherUnitsReplaceOnlyTheirOwnName(t *testing.T) {
+func TestWindows_CreditAndConcurrencyLimitsOverrideOnlySameField(t *testing.T) {
 	const text = `
 routes:
   /tts: {cost: 10, limit_groups: speech}
@@ -37,12 +37,12 @@ plans:
 			got = append(got, fmt.Sprintf("%s=%d", w.HeaderName(), w.Limit))
 		}
 		if strings.Join(got, " ") != want {
-			t.Errorf("the project %s has %s, want %s", entry, got, want)
+			t.Errorf("project %s: got windows %s, want %s", entry, got, want)
 		}
 	}
 }
 
-func TestWindows_OfOtherUnitsSayWhatToWriteInstead(t *testing.T) {
+func TestWindows_CreditAndConcurrencyErrorsSuggestAFix(t *testing.T) {
 	wantErrors(t, map[string]string{
 		"default: {credits_per_60s: 5}":          "1: write credits_per_minute",
 		"default: {caller_credits_per_7m: 5}":    "1: use caller_credits_per_6m or caller_credits_per_8m",
@@ -57,7 +57,7 @@ func TestWindows_OfOtherUnitsSayWhatToWriteInstead(t *testing.T) {
 	})
 }
 
-func TestWindows_OfOtherUnitsGetWarnings(t *testing.T) {
+func TestWindows_CreditAndConcurrencyWarnings(t *testing.T) {
 	const costly = "routes: {/: {cost: 5}, /free: {cost: 0}}\n"
 	wantWarnings(t, map[string]string{
 		"default: {concurrent_requests: 2, caller_concurrent_requests: 2}": "1: make it lower than concurrent_requests (2)",

@@ -37,7 +37,7 @@ func routeAt(p *Policy, prefix string) *Route {
 	return nil
 }
 
-func TestWindows_AreInheritedOneByOne(t *testing.T) {
+func TestWindows_AreInheritedIndividually(t *testing.T) {
 	const standard = "requests-second=1 caller-10s=3 requests-hour=2"
 	const pro = "requests-second=1 requests-hour=20"
 
@@ -57,12 +57,12 @@ func TestWindows_AreInheritedOneByOne(t *testing.T) {
 			got = append(got, fmt.Sprintf("%s=%d", w.HeaderName(), w.Limit))
 		}
 		if strings.Join(got, " ") != c.want {
-			t.Errorf("the project %s has %s at %q, want %s", c.entry, got, c.route, c.want)
+			t.Errorf("project %s: got windows %s on route %q, want %s", c.entry, got, c.route, c.want)
 		}
 	}
 }
 
-func TestWindows_LeaveReleasedFieldsAlone(t *testing.T) {
+func TestWindows_DoNotAffectPerMinuteRouteLimitsOrQuotas(t *testing.T) {
 	p := parse(t, windowsPolicy)
 
 	for prefix, want := range map[string]int64{"/search": 4, "/export": 0} {
@@ -104,7 +104,7 @@ func TestWindows_KeepLimitsComparable(t *testing.T) {
 	}
 }
 
-func TestWindows_SayWhatToWriteInstead(t *testing.T) {
+func TestWindows_ErrorsSuggestAFix(t *testing.T) {
 	const limited = "routes: {/a: {limit_groups: heavy}}\ndefault:\n  routes: "
 	wantErrors(t, map[string]string{
 		"default: {requests_per_60m: 5}":           "1: write requests_per_hour",
@@ -142,7 +142,7 @@ func TestWindows_SayWhatToWriteInstead(t *testing.T) {
 	})
 }
 
-// someWindows returns n fields, which begin with the prefix.
+// someWindows returns n distinct rate limit fields, each with the given prefix.
 func someWindows(prefix string, n int) (fields string) {
 	for _, seconds := range []int{2, 3, 4, 5, 6, 8, 9, 10, 12}[:n] {
 		fields += fmt.Sprintf("%srequests_per_%ds: 5, ", prefix, seconds)
@@ -150,7 +150,7 @@ func someWindows(prefix string, n int) (fields string) {
 	return fields
 }
 
-func TestWindows_AreBounded(t *testing.T) {
+func TestWindows_AreLimitedInNumber(t *testing.T) {
 	spread := func(inDefault, inPlan, onRoute, inGroup int) string {
 		return fmt.Sprintf("routes: {/a: {limit_groups: g}}\ndefault: {%s routes: {g: {%s}}}\nplans: {pro: {%s routes: {/a: {%s requests_per_minute: 5}}}}\n",
 			someWindows("", inDefault), someWindows("", inGroup), someWindows("caller_", inPlan), someWindows("", onRoute))
@@ -169,11 +169,11 @@ func TestWindows_AreBounded(t *testing.T) {
 	fullest := parse(t, spread(0, 2, 8, 2)+inProject("{plan: pro, "+someWindows("", 8)+"}"))
 	project := fullest.Project(billing)
 	if got := len(project.AppendWindows(nil, routeAt(fullest, "/a"))); got != MaxWindows {
-		t.Errorf("the fullest policy has %d windows for a request, want %d", got, MaxWindows)
+		t.Errorf("largest valid policy: got %d windows for one request, want %d", got, MaxWindows)
 	}
 }
 
-func TestWindows_AreNoticedWhereverTheyAreSet(t *testing.T) {
+func TestWindows_AreDetectedInDefaultsRoutesGroupsAndProjects(t *testing.T) {
 	for text, want := range map[string]bool{
 		"default: {requests_per_minute: 5, routes: {/a: {requests_per_minute: 5}}}": false,
 
@@ -190,7 +190,7 @@ func TestWindows_AreNoticedWhereverTheyAreSet(t *testing.T) {
 	}
 }
 
-func TestWindows_GetWarnings(t *testing.T) {
+func TestWindows_Warnings(t *testing.T) {
 	wantWarnings(t, map[string]string{
 		"routes: {/a: {limit_groups: heavy},\n /b: {limit_groups: heavy}}": "1: the group heavy has no limit",
 
