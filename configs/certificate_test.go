@@ -26,7 +26,7 @@ func wantSerial(t *testing.T, c *Certificate, want certtest.Pair) {
 	t.Helper()
 	got, err := c.Get(nil)
 	if err != nil || certtest.Serial(got.Leaf) != want.Serial {
-		t.Errorf("serial %s, %v; want %s", certtest.Serial(got.Leaf), err, want.Serial)
+		t.Errorf("Get: got serial %s and error %v, want serial %s", certtest.Serial(got.Leaf), err, want.Serial)
 	}
 }
 
@@ -42,7 +42,7 @@ func TestCertificate_Reload(t *testing.T) {
 	c.Reload()
 	wantSerial(t, c, next)
 	if log.Count("level=ERROR", "certificate rejected") != 1 || log.Count("certificate loaded", next.Serial) != 1 {
-		t.Errorf("log:\n%s", log)
+		t.Errorf("want one rejection and one load of the new certificate in the log, got:\n%s", log)
 	}
 	if log.Count("PRIVATE KEY") != 0 || log.Count(strings.Split(next.Key, "\n")[1]) != 0 {
 		t.Errorf("the log contains a key:\n%s", log)
@@ -55,7 +55,7 @@ func TestCertificate_WarnsIfExpired(t *testing.T) {
 	c, _, _ := openPair(t, expired)
 	wantSerial(t, c, expired)
 	if log.Count("level=WARN", "expired") != 1 {
-		t.Errorf("log:\n%s", log)
+		t.Errorf("want one warning about the expired certificate in the log, got:\n%s", log)
 	}
 }
 
@@ -91,7 +91,7 @@ func TestLoad_Certificate(t *testing.T) {
 				return
 			}
 			if err == nil || !strings.HasPrefix(err.Error(), c.variable+": ") || !strings.Contains(err.Error(), c.want) {
-				t.Fatalf("error %v, want one about %s with %q", err, c.variable, c.want)
+				t.Fatalf("Load: got error %v, want one about %s with %q", err, c.variable, c.want)
 			}
 			if strings.Contains(err.Error(), "BEGIN") {
 				t.Errorf("the error contains a key: %v", err)
@@ -100,7 +100,7 @@ func TestLoad_Certificate(t *testing.T) {
 	}
 }
 
-func TestCertificate_IsReadAsWindowsSavesIt(t *testing.T) {
+func TestCertificate_ReadsWindowsEncodings(t *testing.T) {
 	pair := certtest.Valid(t)
 	pair.Cert, pair.Key = testkit.SavedForms(pair.Cert)["BOM"], testkit.SavedForms(pair.Key)["UTF-16LE"]
 	c, certFile, keyFile := openPair(t, pair)

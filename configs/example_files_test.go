@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// readExample reads gateway.env.example. shown also has the settings that are commented out.
+// readExample reads gateway.env.example. It returns the active settings in set, and all settings,
+// including the commented-out ones, in shown.
 func readExample(t *testing.T) (set, shown map[string]string) {
 	t.Helper()
 	text, err := os.ReadFile("gateway.env.example")

@@ -16,7 +16,7 @@ func TestHosts(t *testing.T) {
 	} {
 		var hosts Hosts
 		if err := hosts.UnmarshalText([]byte(text)); (err == nil) != (want != "") || hosts.String() != want {
-			t.Errorf("%q: got %q, %v; want %q", text, hosts, err, want)
+			t.Errorf("parsing %q: got %q, %v; want %q", text, hosts, err, want)
 		}
 	}
 }

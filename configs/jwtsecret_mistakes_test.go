@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/credential/badsecret"
 )
 
-func TestSecret_IsCriticalIfItIsAPublicKey(t *testing.T) {
+func TestSecret_ReportsProblemForPublicKey(t *testing.T) {
 	key := ed25519.NewKeyFromSeed([]byte(random[:ed25519.SeedSize]))
 	publicDER, _ := x509.MarshalPKIXPublicKey(key.Public())
 	privateDER, _ := x509.MarshalPKCS8PrivateKey(key)
@@ -35,22 +35,22 @@ func TestSecret_IsCriticalIfItIsAPublicKey(t *testing.T) {
 		public: 1,
 		random + "\n" + pem("PUBLIC KEY", public):                  1,
 		pem("CERTIFICATE", random):                                 1,
-		pem("PRIVATE KEY", private) + pem("PUBLIC KEY", public):    1, // each line is a secret
+		pem("PRIVATE KEY", private) + pem("PUBLIC KEY", public):    1, // each line is read as a separate secret
 		`{"key":` + strconv.Quote(pem("PUBLIC KEY", public)) + "}": 1,
 
 		pem("PRIVATE KEY", private):                                 0,
 		strings.Replace(jwk, "{", `{"d":"`+random+`",`, 1):          0,
 		`{"keys":[` + jwk + `,{"kty":"oct","k":"` + random + `"}]}`: 0,
 	} {
-		places := []map[string]string{secretFile(t, text)}
+		environs := []map[string]string{secretFile(t, text)}
 		if !strings.Contains(text, "\n") {
-			places = append(places, environ("GATEWAY_JWT_SECRET", text))
+			environs = append(environs, environ("GATEWAY_JWT_SECRET", text))
 		}
 
-		for _, variables := range places {
+		for _, variables := range environs {
 			s, err := Load(variables)
 			if problems, _ := badsecret.Problems(s.Warnings); err != nil || len(problems) != want {
-				t.Errorf("%q in %v: got the problems %v and the error %v, want %d problems", text, variables, problems, err, want)
+				t.Errorf("%q in %v: got problems %v and error %v, want %d problems", text, variables, problems, err, want)
 			}
 		}
 	}
@@ -58,7 +58,7 @@ func TestSecret_IsCriticalIfItIsAPublicKey(t *testing.T) {
 	refuse(t, secretFile(t, pem("PUBLIC KEY", public+"\nIDAQAB")), "an issuer's jwks_file")
 }
 
-func TestSecret_ExplainsAPublicKeyThatBeginsLikeAComment(t *testing.T) {
+func TestSecret_RecognizesPublicKeyThatLooksLikeComment(t *testing.T) {
 	const pem = `-----BEGIN PUBLIC KEY-----\n` + random + `\n-----END PUBLIC KEY-----`
 
 	refuse(t, environ("GATEWAY_JWT_SECRET", pem), badsecret.PublicKeyAdvice)
@@ -69,13 +69,13 @@ func TestSecret_ExplainsAPublicKeyThatBeginsLikeAComment(t *testing.T) {
 	accept(t, secretFile(t, random+"\n"+pem), badsecret.PublicKeyAdvice)
 }
 
-func TestSecret_GetsAWarningIfItIsAReference(t *testing.T) {
+func TestSecret_WarnsIfValueLooksLikePath(t *testing.T) {
 	accept(t, environ("GATEWAY_JWT_SECRET", "/run/secrets/gateway-jwt-secret.txt"), "looks like a path")
 	accept(t, secretFile(t, "vault:secret/data/production/gateway#jwt"), "line 1: this looks like a path")
 }
 
-func TestFollowKeys_KeepsASecretThatAnotherWasAppendedTo(t *testing.T) {
-	// A capital letter stands for a secret, and s for a text that is one byte too short.
+func TestFollowKeys_KeepsOldSecretWhenNewOneIsAppendedToSameLine(t *testing.T) {
+	// Each capital letter expands to a valid secret, and s to a string that is one byte too short.
 	expand := strings.NewReplacer(
 		"A", strings.Repeat("a", 32), "B", strings.Repeat("b", 32), "C", strings.Repeat("c", 32), "s", strings.Repeat("s", 31),
 	).Replace
@@ -121,7 +121,7 @@ func TestFollowKeys_KeepsASecretThatAnotherWasAppendedTo(t *testing.T) {
 
 		problems, _ := badsecret.Problems(current.Warnings)
 		if got := secretTexts(current); !slices.Equal(got, strings.Fields(expand(c.want))) || len(problems) != c.problems {
-			t.Errorf("%s: after %q, got the secrets %q and the problems %v, want %q and %d", name, c.versions, got, problems, c.want, c.problems)
+			t.Errorf("%s: after %q, got secrets %q and problems %v, want %q and %d", name, c.versions, got, problems, c.want, c.problems)
 		}
 	}
 }

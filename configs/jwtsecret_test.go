@@ -18,7 +18,7 @@ func secretFile(t *testing.T, text string) map[string]string {
 	return map[string]string{"GATEWAY_JWT_SECRET_FILE": file(t, "secret", text)}
 }
 
-func TestSecretFile_IsReadAsItWasMeant(t *testing.T) {
+func TestSecretFile_HandlesCommentsQuotesAndWhitespace(t *testing.T) {
 	const binary = "#\x9c \r\xfe\x80\x81\x82\x83\x84\x85\x86\x87" + random
 	for _, test := range []struct {
 		text, warning string
@@ -43,12 +43,12 @@ func TestSecretFile_IsReadAsItWasMeant(t *testing.T) {
 		{"$(cat /run/secrets/gateway-jwt-secret)", "easy to guess", []string{"$(cat /run/secrets/gateway-jwt-secret)"}},
 	} {
 		if got := secretTexts(accept(t, secretFile(t, test.text), test.warning)); !slices.Equal(got, test.want) {
-			t.Errorf("%q has the secrets %q", test.text, got)
+			t.Errorf("file %q: got secrets %q, want %q", test.text, got, test.want)
 		}
 	}
 }
 
-func TestSecretFile_NamesTheCause(t *testing.T) {
+func TestSecretFile_ErrorsExplainTheCause(t *testing.T) {
 	for text, want := range map[string]string{
 		header:                               "only comments",
 		header + " (M\xfcller)":              "only comments",
@@ -63,24 +63,24 @@ func TestSecretFile_NamesTheCause(t *testing.T) {
 	}
 }
 
-func TestSecretFile_VerifiesInEverySavedForm(t *testing.T) {
+func TestSecretFile_ReadsEveryTextEncoding(t *testing.T) {
 	for name, text := range testkit.SavedForms(header + "\n" + random + "\n") {
 		secrets := secretTexts(accept(t, secretFile(t, text), "a comment is never a secret"))
 		isGuessable := func(secret string) bool { return !strings.Contains(strings.ReplaceAll(secret, "\x00", ""), random) }
 		if !slices.Contains(secrets, random) || slices.ContainsFunc(secrets, isGuessable) {
-			t.Errorf("%s: %q", name, secrets)
+			t.Errorf("file saved as %s: got secrets %q, want the real secret and no guessable ones", name, secrets)
 		}
 	}
 	notepad := testkit.SavedForms(random)["UTF-16LE"]
 	if got := secretTexts(accept(t, secretFile(t, notepad), "UTF-8")); !slices.Equal(got, []string{notepad, random}) {
-		t.Errorf("the bytes of the file don't sign: %q", got)
+		t.Errorf("UTF-16 file: got secrets %q, want the raw bytes (used for signing), then the decoded secret", got)
 	}
 }
 
-func TestSecretVariable_IsReadAsItWasMeant(t *testing.T) {
+func TestSecretVariable_HandlesQuotesAndComments(t *testing.T) {
 	const quoted = `"` + random + `"`
 	if got := secretTexts(accept(t, environ("GATEWAY_JWT_SECRET", quoted+"\r"), "has quotes")); !slices.Equal(got, []string{quoted, random}) {
-		t.Errorf("secrets %q", got)
+		t.Errorf("quoted variable: got secrets %q, want the quoted form, then the unquoted one", got)
 	}
 	accept(t, environ("GATEWAY_JWT_SECRET", "#"+random), "")
 	accept(t, environ("GATEWAY_JWT_SECRET", `""`, "GATEWAY_JWT_SECRET_FILE", file(t, "secret", random)), "")

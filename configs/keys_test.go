@@ -40,7 +40,7 @@ func TestFollowKeys_Reload(t *testing.T) {
 	want := func(keys ...string) {
 		t.Helper()
 		if !slices.Equal(got, keys) {
-			t.Errorf("keys %q, want %q", got, keys)
+			t.Errorf("loaded keys: got %q, want %q", got, keys)
 		}
 	}
 	want(testSecret, testKeySet)
@@ -52,7 +52,7 @@ func TestFollowKeys_Reload(t *testing.T) {
 	want(testSecret+"2", testSecret, newKeySet)
 
 	const short = "too-short"
-	for name, spoil := range map[string]func(){
+	for name, breakKeys := range map[string]func(){
 		"GATEWAY_JWT_SECRET_FILE: line 1":    func() { write(t, secretFile, short) },
 		"GATEWAY_JWT_SECRET_FILE: no secret": func() { write(t, secretFile, "") },
 		"GATEWAY_JWKS_FILE: not a JSON":      func() { write(t, keySetFile, short) },
@@ -64,7 +64,7 @@ func TestFollowKeys_Reload(t *testing.T) {
 		write(t, keySetFile, testKeySet)
 		keys.Reload()
 		write(t, keySetFile, newKeySet)
-		spoil()
+		breakKeys()
 		keys.Reload()
 		want(testSecret, testKeySet)
 		if log.Count("level=ERROR", "keys rejected", name) != 1 {
@@ -83,7 +83,7 @@ func TestFollowKeys_KeepsSecretFromEnvironment(t *testing.T) {
 	}
 	keys, err := s.FollowKeys(func(secrets [][]byte, jwks []byte) error {
 		if len(secrets) != 1 || string(secrets[0]) != testSecret || string(jwks) != testKeySet {
-			t.Errorf("%d secrets, key set %s", len(secrets), jwks)
+			t.Errorf("FollowKeys: got %d secrets and key set %s, want the environment's secret and the file's key set", len(secrets), jwks)
 		}
 		return nil
 	})
@@ -100,7 +100,7 @@ func TestFollowKeys_WithoutFiles(t *testing.T) {
 	}
 	keys, err := s.FollowKeys(nil)
 	if keys != nil || err != nil {
-		t.Errorf("got %v, %v; want nothing to follow", keys, err)
+		t.Errorf("FollowKeys without files: got %v, %v; want nil, nil", keys, err)
 	}
 }
 
@@ -118,12 +118,12 @@ func TestKeySet_WarnsOnlyAboutIgnoredPrivateSigningKeys(t *testing.T) {
 	} {
 		s, err := Load(environ("GATEWAY_JWKS_FILE", file(t, "jwks.json", `{"keys":[{"kty":"OKP"},`+c.key+`]}`)))
 		if got := strings.Join(s.Warnings, "\n"); err != nil || got != c.want {
-			t.Errorf("%s: got the warnings %q and the error %v, want %q", name, got, err, c.want)
+			t.Errorf("%s: got warnings %q and error %v, want %q", name, got, err, c.want)
 		}
 	}
 }
 
-func TestFollowKeys_UpdatesTheWarningAboutAPrivateKey(t *testing.T) {
+func TestFollowKeys_UpdatesPrivateKeyWarningOnReload(t *testing.T) {
 	const privateSet = `{"keys":[` + privateKey + `]}`
 	path := file(t, "jwks.json", privateSet)
 	s, err := Load(environ("GATEWAY_JWKS_FILE", path))
@@ -149,7 +149,7 @@ func TestFollowKeys_UpdatesTheWarningAboutAPrivateKey(t *testing.T) {
 		write(t, path, step.set)
 		keys.Reload()
 		if got := current.Load().Warnings; len(got) != step.warnings {
-			t.Errorf("after a reload of %s, the warnings are %q; want %d", step.set, got, step.warnings)
+			t.Errorf("reloading %s: got warnings %q, want %d of them", step.set, got, step.warnings)
 		}
 	}
 }

@@ -16,7 +16,7 @@ func TestKeySetURL_PrintsOnlyHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := string(s.JWKSURL.Bytes()); got != address || !s.JWKSURL.IsSet() {
-		t.Errorf("the URL became %q", got)
+		t.Errorf("loaded URL: got %q, want %q", got, address)
 	}
 	var log bytes.Buffer
 	slog.New(slog.NewJSONHandler(&log, nil)).Info("start", "settings", s)
@@ -26,7 +26,7 @@ func TestKeySetURL_PrintsOnlyHost(t *testing.T) {
 	}
 	for _, text := range []string{log.String(), string(encoded), fmt.Sprintf("%v %+v", s, s)} {
 		if strings.Contains(text, hidden) || !strings.Contains(text, "https://issuer.example:8443") {
-			t.Errorf("printed as %s", text)
+			t.Errorf("printing the settings: got %s, want only the URL's scheme and host", text)
 		}
 	}
 }
@@ -39,7 +39,7 @@ func TestKeySetURL_Errors(t *testing.T) {
 	} {
 		_, err := Load(map[string]string{"GATEWAY_JWKS_URL": bad})
 		if err == nil || !strings.HasPrefix(err.Error(), "GATEWAY_JWKS_URL: "+words) || strings.Contains(err.Error(), "not-shown") {
-			t.Errorf("%s: %v", bad, err)
+			t.Errorf("URL %s: got error %v, want %q without the URL's path or password", bad, err, words)
 		}
 		if err != nil && strings.Contains(err.Error(), "GATEWAY_JWT_SECRET") {
 			t.Errorf("an invalid URL was reported as missing: %v", err)

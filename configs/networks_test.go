@@ -11,18 +11,18 @@ func TestNetworks(t *testing.T) {
 		t.Fatal(err)
 	}
 	if shown := n.String(); shown != "10.0.0.0/8,192.168.1.7/32,fd00::/8,::1/128" {
-		t.Errorf("printed as %q", shown)
+		t.Errorf("String() = %q, want all four networks in CIDR notation", shown)
 	}
 	for text, want := range map[string]bool{
 		"10.255.0.1": true, "::ffff:10.0.0.1": true, "192.168.1.7": true, "fd12::1": true, "fd12::1%eth0": true, "::1": true,
 		"11.0.0.1": false, "192.168.1.8": false, "fe80::1": false, "127.0.0.1": false,
 	} {
 		if n.Contains(netip.MustParseAddr(text)) != want {
-			t.Errorf("%s: %v, want %v", text, !want, want)
+			t.Errorf("Contains(%s) = %v, want %v", text, !want, want)
 		}
 	}
 	if n.Contains(netip.Addr{}) || Networks(nil).Contains(netip.MustParseAddr("10.0.0.1")) {
-		t.Error("contains an invalid address, or an empty list contains one")
+		t.Error("Contains with an invalid address or an empty list: got true, want false")
 	}
 	for text, want := range map[string]string{
 		"10.0.0.1/8":          `"10.0.0.1/8" has host bits set; use 10.0.0.0/8 for the network`,
@@ -34,7 +34,7 @@ func TestNetworks(t *testing.T) {
 		"10.0.0.0/8 fd00::/8": `"10.0.0.0/8 fd00::/8" is not a network; use something like 10.0.0.0/8,192.168.1.7`,
 	} {
 		if err := n.UnmarshalText([]byte(text)); err == nil || err.Error() != want {
-			t.Errorf("%q: %v, want %q", text, err, want)
+			t.Errorf("parsing %q: got error %v, want %q", text, err, want)
 		}
 	}
 }

@@ -12,14 +12,14 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestRedis_ReadsTLSFilesAsSaved(t *testing.T) {
+func TestRedis_ReadsTLSFilesInEveryTextEncoding(t *testing.T) {
 	t.Parallel()
 	pair := certtest.Valid(t)
 	for form, text := range testkit.SavedForms(pair.Cert + pair.Key) {
 		path := file(t, "pair.pem", text)
 		s, err := Load(environ("GATEWAY_STORE", "rediss://a:1", "GATEWAY_REDIS_TLS_CA", path, "GATEWAY_REDIS_TLS_CERT", path, "GATEWAY_REDIS_TLS_KEY", path))
 		if err != nil || s.RedisTLS.RootCAs == nil || len(s.RedisTLS.Certificates) != 1 {
-			t.Errorf("%v: no authority or certificate: %v", form, err)
+			t.Errorf("file saved as %v: got no CA or no client certificate (error: %v), want both", form, err)
 		}
 	}
 }
@@ -75,7 +75,7 @@ func TestRedis_Settings(t *testing.T) {
 		{"GATEWAY_REDIS_TLS_CERT", file(t, "cert.pem", "text"), "GATEWAY_REDIS_TLS_KEY: missing"},
 	} {
 		if _, err := Load(environ("GATEWAY_STORE", "rediss://a:1", c.name, c.value)); !strings.Contains(fmt.Sprint(err), c.want) {
-			t.Errorf("%s=%s: %v, want %s", c.name, c.value, err, c.want)
+			t.Errorf("%s=%s: got error %v, want %s", c.name, c.value, err, c.want)
 		}
 	}
 }

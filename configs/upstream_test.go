@@ -19,15 +19,15 @@ func TestUpstreamURL_Valid(t *testing.T) {
 		t.Run(text, func(t *testing.T) {
 			var u UpstreamURL
 			if err := u.UnmarshalText([]byte(text)); err != nil || u != want || !u.IsSet() {
-				t.Errorf("got %+v, %v; want %+v", u, err, want)
+				t.Errorf("UnmarshalText: got %+v, %v; want %+v", u, err, want)
 			}
 			if shown := u.String(); shown != strings.TrimRight(text, "/") {
-				t.Errorf("printed as %q", shown)
+				t.Errorf("String() = %q, want the input without a trailing slash", shown)
 			}
 		})
 	}
 	if u := (UpstreamURL{}); u.IsSet() || u.String() != "" {
-		t.Errorf("zero value: %q", u)
+		t.Errorf("zero value: got %q, want it unset and empty", u)
 	}
 }
 
@@ -72,7 +72,7 @@ func TestUpstreamURL_Errors(t *testing.T) {
 		t.Run(text, func(t *testing.T) {
 			var u UpstreamURL
 			if err := u.UnmarshalText([]byte(text)); err == nil || err.Error() != want {
-				t.Errorf("got %+v, %v; want %q", u, err, want)
+				t.Errorf("UnmarshalText: got %+v, %v; want error %q", u, err, want)
 			}
 		})
 	}
