@@ -16,8 +16,8 @@ import (
 	"github.com/project-locks/gateway"
 )
 
-// BenchmarkHooks sends a GET of 1 KiB with a credential over 64 connections. The client, the gateway and the API share this
-// process, so subtract the CPU time of "direct" from that of the others.
+// BenchmarkHooks fetches a 1 KiB response with authenticated GETs over 64 connections. The client, the gateway and the API
+// share this process, so subtract the CPU time of the "direct" case from the other cases.
 func BenchmarkHooks(b *testing.B) {
 	body := bytes.Repeat([]byte("x"), 1<<10)
 	api := listen(b)
@@ -57,7 +57,7 @@ func benchmarkGET(b *testing.B, addr, header, value string) {
 
 			for sent.Add(1) <= int64(b.N) {
 				if err := client.Do(&request, &response); err != nil || response.StatusCode() != 200 {
-					b.Errorf("got %d and the error %v, want 200", response.StatusCode(), err)
+					b.Errorf("GET: got status %d and error %v, want 200", response.StatusCode(), err)
 					return
 				}
 			}

@@ -28,10 +28,10 @@ var preflight = []string{"Origin: https://app.example", "Access-Control-Request-
 func TestFilters_RunInOrderAndOnlyOnForwardedRequests(t *testing.T) {
 	t.Parallel()
 	var calls testkit.Log
-	note := func(name string) fiber.Handler { return doing(func(*fiber.Ctx) { fmt.Fprint(&calls, name) }) }
+	record := func(name string) fiber.Handler { return doing(func(*fiber.Ctx) { fmt.Fprint(&calls, name) }) }
 	p := start(t, setup{
 		Config: gateway.Config{
-			Filters:        filters{"a": note("a"), "b": note("b"), "c": note("c")},
+			Filters:        filters{"a": record("a"), "b": record("b"), "c": record("c")},
 			FindCredential: func(*fiber.Ctx) (string, error) { fmt.Fprint(&calls, "F"); return "", nil },
 		},
 		policy: `routes:
@@ -66,7 +66,7 @@ func TestFilters_RunInOrderAndOnlyOnForwardedRequests(t *testing.T) {
 		before := len(calls.String())
 		status := p.send(c.line, c.headers...).StatusCode
 		if got := calls.String()[before:]; status != c.status || got != c.calls {
-			t.Errorf("%s gets %d after the hooks %q, want %d after %q", c.line, status, got, c.status, c.calls)
+			t.Errorf("%s: got status %d and hook calls %q, want %d and %q", c.line, status, got, c.status, c.calls)
 		}
 	}
 }
@@ -78,7 +78,7 @@ func TestFilters_SeeWhatTheAPIWouldGet(t *testing.T) {
 		c.Set("Url", fmt.Sprint(c.Method(), " ", c.BaseURL(), c.Path(), " ", c.Query("q")))
 		c.Set("Caller", fmt.Sprint(c.IP(), " ", isKnown, " ", caller.KeyID))
 		c.Set("Names", strings.Join(slices.Sorted(maps.Keys(c.GetReqHeaders())), " "))
-		c.Request().RequestURI() // it normalizes the request line, which is no change
+		c.Request().RequestURI() // normalizes the request line, which must not count as a change
 	})
 	s := setup{
 		Config:  gateway.Config{Filters: filters{"look": look}, FilterHeaders: []string{"X-Team"}},
@@ -108,7 +108,7 @@ func TestFilters_SeeWhatTheAPIWouldGet(t *testing.T) {
 	})
 }
 
-func TestFilters_RefusalsAreAuditedAndFree(t *testing.T) {
+func TestFilters_RefusalsAreAuditedButNotBilled(t *testing.T) {
 	t.Parallel()
 	testkit.AvoidMidnight(time.Minute)
 	all := filters{
@@ -152,14 +152,14 @@ func TestFilters_RefusalsAreAuditedAndFree(t *testing.T) {
 	} {
 		r := p.send("GET "+c.path, p.bearer, "Origin: https://other.example").want(c.status, c.code)
 		if strings.ReplaceAll(r.body, r.id(), "ID") != c.body {
-			t.Errorf("%s gets the body %q, want %q", c.path, r.body, c.body)
+			t.Errorf("GET %s: got body %q, want %q", c.path, r.body, c.body)
 		}
 		wantHeaders(t, r.Header, map[string]string{"X-Frame-Options": "DENY", "Access-Control-Allow-Credentials": ""})
 		p.wantLine(p.audit, r.id(), `"code":"refused"`, `"reason":"`+c.reason+`"`, `"key_id":"worker"`)
 	}
 	p.wantNothingForwarded()
 
-	p.send("GET /pass", p.bearer).want(200, "") // the day's only request, and all its credits, are left
+	p.send("GET /pass", p.bearer).want(200, "") // the refusals used none of the daily request or credit quota
 	p.send("GET /pass", p.bearer).want(429, "rate_limited")
 }
 
@@ -174,7 +174,7 @@ func TestFilters_RefusalKeepsTokensOutOfTheAuditLog(t *testing.T) {
 	}
 }
 
-func TestFilters_RefusalCountsPerMinute(t *testing.T) {
+func TestFilters_RefusalCountsTowardRateLimit(t *testing.T) {
 	t.Parallel()
 	p := start(t, setup{
 		Config: gateway.Config{Filters: filters{"no": func(*fiber.Ctx) error { return fiber.ErrForbidden }}},
@@ -183,11 +183,11 @@ func TestFilters_RefusalCountsPerMinute(t *testing.T) {
 
 	p.send("GET /no", p.bearer).want(403, "refused")
 	if second, third := p.send("GET /no", p.bearer), p.send("GET /no", p.bearer); second.StatusCode != 429 && third.StatusCode != 429 {
-		t.Errorf("two further requests get %d and %d, want a 429 even if a minute has begun", second.StatusCode, third.StatusCode)
+		t.Errorf("two more requests: got %d and %d, want at least one 429, even if a new minute started", second.StatusCode, third.StatusCode)
 	}
 }
 
-func TestFilters_AnythingElseGives500(t *testing.T) {
+func TestFilters_FailureOrMisuseReturns500(t *testing.T) {
 	t.Parallel()
 	const target, body = "changed the method, the path or the query", "touched the request's body"
 	cases := map[string]struct {
@@ -228,7 +228,7 @@ func TestFilters_AnythingElseGives500(t *testing.T) {
 		"missing":    {nil, "no such filter"},
 	}
 
-	// No outer filter can make up for a failure.
+	// The "deaf" filter ignores errors from c.Next. Wrapping a failing filter in it must not hide the failure.
 	all := filters{"deaf": func(c *fiber.Ctx) error { _ = c.Next(); return nil }}
 	var routes []string
 	for name, c := range cases {
@@ -253,11 +253,11 @@ func TestFilters_AnythingElseGives500(t *testing.T) {
 
 	p.wantNothingForwarded()
 	if p.log.Count(p.key) > 0 {
-		t.Errorf("the service log has the key:\n%s", p.log)
+		t.Errorf("the service log contains the key:\n%s", p.log)
 	}
 }
 
-func TestFilters_RunOnceAndRefuseBeforeTheBody(t *testing.T) {
+func TestFilters_RunOnceAndCanRefuseBeforeBodyIsSent(t *testing.T) {
 	t.Parallel()
 	var calls atomic.Int64
 	team := func(c *fiber.Ctx) error {
@@ -276,7 +276,7 @@ func TestFilters_RunOnceAndRefuseBeforeTheBody(t *testing.T) {
 		},
 		policy: routeEach("team"),
 		api: func(w http.ResponseWriter, r *http.Request) {
-			size, _ := io.Copy(io.Discard, r.Body)           // the size shows an error
+			size, _ := io.Copy(io.Discard, r.Body)           // a read error shows up as a wrong size
 			fmt.Fprint(w, r.Header.Get("X-Team"), " ", size) //nolint:gosec // no browser reads it
 		},
 	})
@@ -288,11 +288,11 @@ func TestFilters_RunOnceAndRefuseBeforeTheBody(t *testing.T) {
 	s.response().want(100, "")
 	fmt.Fprint(s, strings.Repeat("a", 100_000))
 	if r := s.response().want(200, ""); r.body != "red 100000" || r.Header.Get("X-Seen") != "100000" || calls.Load() != 4 {
-		t.Errorf("got %q with %v after %d calls of hooks, want the team, the whole body, its length, and 4 calls", r.body, r.Header, calls.Load())
+		t.Errorf("upload: got body %q, headers %v and %d hook calls, want \"red 100000\", X-Seen: 100000 and 4 calls", r.body, r.Header, calls.Load())
 	}
 }
 
-func TestFilters_KeepWhatTheyHaveRead(t *testing.T) {
+func TestFilters_RetainedStringsStayValidAfterRequest(t *testing.T) {
 	t.Parallel()
 	kept := make(chan string, 20)
 	p := start(t, setup{
@@ -307,25 +307,25 @@ func TestFilters_KeepWhatTheyHaveRead(t *testing.T) {
 	}
 	for _, want := range paths {
 		if got := <-kept; got != want {
-			t.Fatalf("a filter has kept the path %s, which has become %s", want, got)
+			t.Fatalf("the path %s retained by a filter changed to %s, want it unchanged", want, got)
 		}
 	}
 }
 
 // NTLM authenticates a connection, so the next request on it would run as the same user.
-func TestFilters_ConnectionWithTheirLoginIsNotReused(t *testing.T) {
+func TestFilters_NTLMLoginPreventsUpstreamConnectionReuse(t *testing.T) {
 	t.Parallel()
 	login := doing(func(c *fiber.Ctx) { c.Request().Header.Set("Authorization", "NTLM TlRMTVNTUAAD") })
 	p := start(t, setup{Config: gateway.Config{Filters: filters{"login": login}}, policy: routeEach("login")})
 
-	// On one connection of the client, the first exchange has ended before the second begins.
+	// Use one client connection so that the first exchange ends before the second begins.
 	s := p.begin("GET /login", p.bearer)
 	s.response().want(200, "")
 	fmt.Fprint(s, "GET /other HTTP/1.1\r\nHost: api.example\r\n\r\n")
 	s.response().want(200, "")
 
 	if got := p.forwarded(); got[0].RemoteAddr == got[1].RemoteAddr {
-		t.Error("a stranger's request reached the API on the connection of a filter's NTLM login, want a new connection")
+		t.Error("an unauthenticated request reached the API on the connection that a filter logged in with NTLM, want a new connection")
 	}
 }
 
@@ -347,7 +347,7 @@ func TestHooks_Warnings(t *testing.T) {
 		"this program: has no", "FindCredential: has no", "has no filter typo", "Credential: have no effect on Guard", "no effect on Handler",
 	} {
 		if count := p.log.Count(text); count != 1 {
-			t.Errorf("%d warnings have %q, want 1:\n%s", count, text, p.log)
+			t.Errorf("got %d warnings containing %q, want 1:\n%s", count, text, p.log)
 		}
 	}
 	wantText(t, p.admin("/routes"), "filters: used, unused, typo (from /a)")
@@ -359,7 +359,7 @@ func TestHooks_Warnings(t *testing.T) {
 	plain.send("GET /b").want(200, "")
 }
 
-func TestNew_RefusesMistakes(t *testing.T) {
+func TestNew_RejectsNilFiltersAndInvalidFilterHeaders(t *testing.T) {
 	t.Parallel()
 	refused := []string{
 		"", "+", "X Team", "Host", "+Content-Length", "Transfer_Encoding", "Content-Encoding", "Connection", "Upgrade", "X-Volcano-Plan",
@@ -369,13 +369,13 @@ func TestNew_RefusesMistakes(t *testing.T) {
 
 	_, err := gateway.New(gateway.Config{Filters: filters{"empty": nil}, FilterHeaders: slices.Concat(accepted, refused)})
 	if err == nil {
-		t.Fatal("New returns no error")
+		t.Fatal("New with invalid filters and headers succeeded, want an error")
 	}
 	wantText(t, err.Error(), `Filters: "empty" is nil`)
 	for _, name := range refused {
 		wantText(t, err.Error(), fmt.Sprintf("FilterHeaders: %q", name))
 	}
 	if count := strings.Count(err.Error(), "FilterHeaders:"); count != len(refused) {
-		t.Errorf("New refuses %d headers, want %d: %v", count, len(refused), err)
+		t.Errorf("New refused %d headers, want %d: %v", count, len(refused), err)
 	}
 }

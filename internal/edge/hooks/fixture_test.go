@@ -36,15 +36,15 @@ const (
 
 type filters = map[string]fiber.Handler
 
-// setup describes a program with hooks.
+// setup configures a test program that embeds the gateway with hooks.
 type setup struct {
 	gateway.Config
-	policy  string            // PROJECT stands for the id of the project
-	environ map[string]string // further settings
+	policy  string            // PROJECT is replaced with the project id
+	environ map[string]string // additional settings
 	api     http.HandlerFunc  // if nil, the API responds with "content"
 }
 
-// program serves a gateway in front of an API.
+// program is a running gateway in front of a test API.
 type program struct {
 	*gateway.Gateway
 	t          testing.TB
@@ -54,11 +54,11 @@ type program struct {
 	stop       func() error // shuts the gateway down
 
 	project uuid.UUID
-	key     string // a key of the project, with the id worker
-	bearer  string // the header line with that key
+	key     string // the project's service-role key, with key id "worker"
+	bearer  string // Authorization header line for key
 
 	mu       sync.Mutex
-	received []*http.Request // what has reached the API
+	received []*http.Request // requests that reached the API
 }
 
 func start(t testing.TB, s setup) *program {
@@ -129,7 +129,7 @@ func (p *program) forwarded() (all []*http.Request) {
 	return all
 }
 
-// apiGets sends a request that has to pass, and returns the headers that the API gets.
+// apiGets sends a request that must succeed and returns the headers that the API received.
 func (p *program) apiGets(line string, headers ...string) http.Header {
 	p.t.Helper()
 	p.forwarded()
@@ -140,7 +140,7 @@ func (p *program) apiGets(line string, headers ...string) http.Header {
 func (p *program) wantNothingForwarded() {
 	p.t.Helper()
 	for _, r := range p.forwarded() {
-		p.t.Errorf("%s %s has reached the API, want no request there", r.Method, r.URL)
+		p.t.Errorf("%s %s reached the API, want nothing forwarded", r.Method, r.URL)
 	}
 }
 
@@ -149,7 +149,7 @@ func (p *program) writePolicy(text string) {
 	must(p.t, os.Rename(p.policyFile+".new", p.policyFile))
 }
 
-// setPolicy returns when the gateway uses the new policy.
+// setPolicy replaces the policy and waits until the gateway has loaded it.
 func (p *program) setPolicy(text string) {
 	p.t.Helper()
 	before := p.admin("/policy")
@@ -164,12 +164,12 @@ func (p *program) admin(path string) string {
 	return recorder.Body.String()
 }
 
-// wantLine waits for a line of a log that has all the texts.
+// wantLine waits for a log line that contains all of texts.
 func (p *program) wantLine(log *testkit.Log, texts ...string) {
 	p.t.Helper()
 	for end := time.Now().Add(testTimeout); log.Count(texts...) == 0; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			p.t.Fatalf("no line has %q in:\n%s", texts, log)
+			p.t.Fatalf("timed out waiting for a log line containing %q in:\n%s", texts, log)
 		}
 	}
 }
@@ -182,7 +182,7 @@ type sent struct {
 	reader *bufio.Reader
 }
 
-// begin sends the head of a request exactly as it's written. line is like "GET /a".
+// begin sends a request line, such as "GET /a", and headers verbatim. It doesn't wait for the response.
 func (p *program) begin(line string, headers ...string) *sent {
 	p.t.Helper()
 	conn, err := (&net.Dialer{}).DialContext(p.t.Context(), "tcp", p.addr)
@@ -202,11 +202,11 @@ func (p *program) begin(line string, headers ...string) *sent {
 func (p *program) send(line string, headers ...string) response {
 	p.t.Helper()
 	s := p.begin(line, headers...)
-	defer s.Close() //nolint:errcheck // has responded
+	defer s.Close() //nolint:errcheck // the response has been read by then
 	return s.response()
 }
 
-// head reads the head of the next response, which may be an interim one.
+// head reads the status line and headers of the next response, which may be a 1xx response.
 func (s *sent) head() *http.Response {
 	s.t.Helper()
 	r, err := http.ReadResponse(s.reader, nil)
@@ -228,25 +228,25 @@ type response struct {
 	line, body string
 }
 
-// want checks the status, and the code of the gateway's error.
+// want checks the response's status and gateway error code.
 func (r response) want(status int, code string) response {
 	r.t.Helper()
 	var problem struct{ Code string }
 	_ = json.Unmarshal([]byte(r.body), &problem) // any other body has no code
 	if r.StatusCode != status || problem.Code != code {
-		r.t.Fatalf("%s: got %d %s, want %d with the code %q", r.line, r.StatusCode, r.body, status, code)
+		r.t.Fatalf("%s: got %d %s, want %d with code %q", r.line, r.StatusCode, r.body, status, code)
 	}
 	return r
 }
 
 func (r response) id() string { return r.Header.Get("X-Volcano-Request-Id") }
 
-// wantHeaders checks the values of some headers, joined by |. An empty text stands for no such header.
+// wantHeaders checks the headers listed in want. Multiple values are joined by |, and "" means that the header is absent.
 func wantHeaders(t testing.TB, got http.Header, want map[string]string) {
 	t.Helper()
 	for name, values := range want {
 		if joined := strings.Join(got.Values(name), "|"); joined != values {
-			t.Errorf("%s is %q, want %q, in %v", name, joined, values, got)
+			t.Errorf("header %s: got %q, want %q; all headers: %v", name, joined, values, got)
 		}
 	}
 }
@@ -258,7 +258,7 @@ func wantText(t testing.TB, got, want string) {
 	}
 }
 
-// gate holds a hook or the API until the test opens it.
+// gate blocks a hook or the API until the test opens it.
 type gate struct {
 	t       testing.TB
 	entered chan struct{}
@@ -298,7 +298,7 @@ func receive[T any](t testing.TB, from <-chan T) T {
 
 func pass(c *fiber.Ctx) error { return c.Next() }
 
-// doing returns a filter that does something, and then passes the request on.
+// doing returns a filter that calls do and then passes the request on.
 func doing(do func(*fiber.Ctx)) fiber.Handler {
 	return func(c *fiber.Ctx) error {
 		do(c)

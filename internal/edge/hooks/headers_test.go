@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway"
 )
 
-func TestRequestHeaders_NoValueOfTheClientSurvivesAFilter(t *testing.T) {
+func TestRequestHeaders_FilterReplacesAllClientValues(t *testing.T) {
 	t.Parallel()
 	all := filters{
 		"set": doing(func(c *fiber.Ctx) {
@@ -55,7 +55,7 @@ func TestRequestHeaders_NoValueOfTheClientSurvivesAFilter(t *testing.T) {
 
 	wantHeaders(t, p.send("GET /del", "X_Debug: a").Header, map[string]string{"X-Seen": ""})
 	if got := p.apiGets("GET /del", "X_Other: a"); got["X-Other"] != nil {
-		t.Errorf("the API gets %v, want no header that only the filter was to see", got)
+		t.Errorf("sending X_Other: the API got %v, want no X-Other, a spelling meant only for the filter", got)
 	}
 
 	p.send("TRACE /set").want(403, "refused")
@@ -63,7 +63,7 @@ func TestRequestHeaders_NoValueOfTheClientSurvivesAFilter(t *testing.T) {
 	p.send("TRACE /del").want(200, "")
 }
 
-func TestResponseHeaders_ReplaceOnlyThoseOfTheAPI(t *testing.T) {
+func TestResponseHeaders_FilterOverridesAPIButNotGateway(t *testing.T) {
 	t.Parallel()
 	set := func(c *fiber.Ctx) error {
 		for _, name := range []string{"Cache-Control", "X-RateLimit-Limit", "X-Volcano-Request-Id", "Access-Control-Allow-Origin"} {

@@ -24,7 +24,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestFibersMiddleware_ThatReadsTheHeadWorks(t *testing.T) {
+func TestFiberMiddleware_WorksIfItOnlyNeedsRequestHeaders(t *testing.T) {
 	t.Parallel()
 	var lines testkit.Log
 	all := filters{
@@ -59,11 +59,11 @@ func TestFibersMiddleware_ThatReadsTheHeadWorks(t *testing.T) {
 	p.wantNothingForwarded()
 
 	if want := "200 GET /logger-csrf\n200 POST /logger-csrf\n403 POST /logger-csrf\n500 GET /logger-broken\n"; lines.String() != want {
-		t.Errorf("the logger has written %q, want %q", &lines, want)
+		t.Errorf("the logger wrote %q, want %q", &lines, want)
 	}
 }
 
-func TestFibersMiddleware_ThatNeedsTheResponseSharesNone(t *testing.T) {
+func TestFiberMiddleware_CannotReplayOrRewriteResponses(t *testing.T) {
 	t.Parallel()
 	all := filters{"cache": cache.New(), "idempotency": idempotency.New(), "etag": etag.New(), "compress": compress.New()}
 	padding := strings.Repeat(" ", 1000)
