@@ -26,7 +26,7 @@ func TestAllowedIPs_Warnings(t *testing.T) {
 			got += w.Text
 		}
 		if !strings.Contains(got, want) || (got == "") != (want == "") {
-			t.Errorf("%s\nhas the warnings %q, want %q", routes, got, want)
+			t.Errorf("routes:\n%s\ngot warnings %q, want %q", routes, got, want)
 		}
 	}
 }

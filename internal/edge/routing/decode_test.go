@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Paths that some upstream takes for /locks or something below it.
+// lockPaths are paths that some upstream would interpret as /locks or a path below it.
 var lockPaths = []string{
 	"/locks", "/locks/", "/locks/a", "/locks/a/lease", "/locks/a/b/c", "/locks/a/", "/locks//a",
 	"/LOCKS/a", "/Locks/a", "/lockS/a", "/loc\xe2\x84\xaas/a", "/lock\xc5\xbf/a",
@@ -28,7 +28,7 @@ var lockPaths = []string{
 	"/%" + strings.Repeat("25", 20) + "6cocks/a",
 }
 
-// Paths that no upstream takes for /locks.
+// otherPaths are paths that no upstream would interpret as /locks.
 var otherPaths = []string{
 	"/", "/lockset", "/lockset/a", "/lock", "/lock/s", "/locksmith", "/locks-archive/a", "/locks.json", "/locks_/a", "/locks:a", "/locks%2dx", "/locks~",
 	"/a/locks", "/a/locks/b", "/a/%6cocks", "/a//locks", "/v1/LOCKS/a", "/a/./locks", "/a?/locks/b", "/a;/locks/x", "/a%2flocks",
@@ -38,12 +38,12 @@ var otherPaths = []string{
 func TestMightReachLocks(t *testing.T) {
 	for _, path := range lockPaths {
 		if path, _, _ = strings.Cut(path, "?"); !MightReachLocks(path) {
-			t.Errorf("%q might reach locks", path)
+			t.Errorf("MightReachLocks(%q) = false, want true", path)
 		}
 	}
 	for _, path := range otherPaths {
 		if path, _, _ = strings.Cut(path, "?"); MightReachLocks(path) {
-			t.Errorf("%q can't reach locks", path)
+			t.Errorf("MightReachLocks(%q) = true, want false", path)
 		}
 	}
 }
@@ -56,7 +56,7 @@ func TestEscapesBase(t *testing.T) {
 		"/a%2fb/%2e%2e/%2e%2e": true, `/a\b/../..`: true,
 	} {
 		if EscapesBase(path) != want {
-			t.Errorf("%q: %v, want %v", path, !want, want)
+			t.Errorf("EscapesBase(%q) = %v, want %v", path, !want, want)
 		}
 	}
 }
@@ -68,13 +68,13 @@ func FuzzMightReachLocks(f *testing.F) {
 	f.Fuzz(func(t *testing.T, path string) {
 		plain := MightReachLocks(path)
 		if !plain && strings.HasPrefix(path, "/") && MightReachLocks("/."+path) {
-			t.Errorf("%q: a dot segment hides it", path)
+			t.Errorf("MightReachLocks(%q) is false, but true with a leading dot segment", path)
 		}
 		if !plain && MightReachLocks(strings.ToUpper(path)) && !strings.Contains(path, "%") {
-			t.Errorf("%q: lower case hides it", path)
+			t.Errorf("MightReachLocks(%q) is false, but true in upper case", path)
 		}
 		if decoded := decodeEscapes(path); !plain && MightReachLocks(decoded) {
-			t.Errorf("%q: encoding hides it", path)
+			t.Errorf("MightReachLocks(%q) is false, but true after decoding", path)
 		}
 	})
 }

@@ -7,7 +7,7 @@ import (
 
 func TestFilters_WarnIfARouteShadowsAPattern(t *testing.T) {
 	const routes = "/: {auth: required, IGNORES}\n/t/{id}/*: {auth: required, filters: [tenant]}\n"
-	for further, warns := range map[string]bool{
+	for extraRoute, warns := range map[string]bool{
 		"/t/own: {auth: required}":                             true,
 		"GET /t/{id}/*: {auth: required}":                      true,
 		"/t/{id}/files/*: {auth: required, filters: [other]}":  true,
@@ -17,11 +17,11 @@ func TestFilters_WarnIfARouteShadowsAPattern(t *testing.T) {
 		"/t/own: {auth: deny}":                                 false,
 	} {
 		var texts string
-		for _, w := range New(withAPI, policyOf(t, routes+further+"\n")).Warnings() {
+		for _, w := range New(withAPI, policyOf(t, routes+extraRoute+"\n")).Warnings() {
 			texts += w.Text
 		}
 		if strings.Contains(texts, "add filters: [tenant]") != warns {
-			t.Errorf("with %s, the warnings are %q; want one about the filter tenant: %t", further, texts, warns)
+			t.Errorf("adding %s: got warnings %q, want one about the tenant filter: %t", extraRoute, texts, warns)
 		}
 	}
 }

@@ -13,8 +13,16 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// forms has who passes each form of auth, written down: n has no credential, p is a preflight, a an anon key, u a user,
-// k a service key, m one with the permission admin, o one of another project, and s one of a suspended project.
+// forms maps each auth setting to the callers it admits, one letter per caller:
+//
+//	n  no credential
+//	p  preflight
+//	a  anon key
+//	u  user
+//	k  service key
+//	m  service key with the admin permission
+//	o  service key of another project
+//	s  service key of a suspended project
 var forms = map[string]string{
 	"off":                                    "npaukmos",
 	"optional":                               "npaukmos",
@@ -29,17 +37,17 @@ var forms = map[string]string{
 	"deny":                                                                      "",
 }
 
-// modelRoute is a route as the manual describes it, without the code of this package.
+// modelRoute models a route as the manual describes it. It shares no code with this package.
 type modelRoute struct {
-	prefix     string // "": the default route
-	auth       string // "": not given
+	prefix     string // empty for the default route
+	auth       string // empty if not set
 	passes     string
 	host, base string
 	strip      bool
 	plain      bool
 	free       bool // billable: false
-	billed     bool // its callers pay
-	cost       int  // credits that its callers pay
+	billed     bool // whether requests are billed
+	cost       int  // credits per request
 }
 
 func (r modelRoute) atUpstream(path string) string {
@@ -49,7 +57,7 @@ func (r modelRoute) atUpstream(path string) string {
 	return r.base + path
 }
 
-// root returns the path at which those of the route begin at the upstream.
+// root returns the upstream path that the route's prefix maps to.
 func (r modelRoute) root() string { return r.atUpstream(r.prefix) }
 
 func isBelow(path, prefix string) bool { return strings.HasPrefix(path+"/", prefix+"/") }
@@ -106,7 +114,7 @@ func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes [
 	return routes, text
 }
 
-// owners returns the routes whose paths at a host begin nearest to a path there.
+// owners returns the routes to host whose root is the longest prefix of the upstream path.
 func owners(routes []modelRoute, host, path string) (nearest []modelRoute) {
 	for _, r := range routes {
 		switch {
@@ -129,20 +137,21 @@ func routeOf(routes []modelRoute, path string) (found modelRoute) {
 	return found
 }
 
-// unexplainedLeak returns how a request that takes route r gets around the check of another one, or "".
+// unexplainedLeak describes how a request on route r bypasses another route's checks.
+// It returns "" if there is no bypass, or if the policy explicitly allows it.
 func unexplainedLeak(routes []modelRoute, r modelRoute, path string) string {
 	exceeds := func(other modelRoute) bool {
 		return strings.ContainsFunc(r.passes, func(caller rune) bool { return !strings.ContainsRune(other.passes, caller) })
 	}
-	saysSo := r.auth != "" || r.plain
+	isExplicit := r.auth != "" || r.plain
 	others := slices.DeleteFunc(slices.Clone(routes), func(other modelRoute) bool { return other.prefix == r.prefix })
-	if above := routeOf(others, r.prefix); r.prefix != "" && exceeds(above) && !saysSo {
+	if above := routeOf(others, r.prefix); r.prefix != "" && exceeds(above) && !isExplicit {
 		return "it admits more than " + above.prefix + " above it"
 	}
 	for _, owner := range owners(others, r.host, r.atUpstream(path)) {
 		isNarrower := len(r.root()) > len(owner.root())
-		isException := isNarrower && (saysSo || len(r.base) > len(owner.root()))
-		evadesBill := (r.free && owner.billed || r.cost < owner.cost) && r.passes != "" && !isNarrower // a narrower route says itself what is free
+		isException := isNarrower && (isExplicit || len(r.base) > len(owner.root()))
+		evadesBill := (r.free && owner.billed || r.cost < owner.cost) && r.passes != "" && !isNarrower // a narrower route sets its own price
 		if exceeds(owner) && !isException || evadesBill {
 			return "it reaches " + r.atUpstream(path) + ", which belongs to " + cmp.Or(owner.prefix, "the default route")
 		}
@@ -150,9 +159,9 @@ func unexplainedLeak(routes []modelRoute, r modelRoute, path string) string {
 	return ""
 }
 
-// No request reaches a path of the upstream with less than that path's route asks for, or without the bill that it
-// asks for, unless the policy says so or there is a warning about the route that it took.
-func TestTable_RandomPoliciesHaveNoSilentWayAroundACheck(t *testing.T) {
+// No request may reach an upstream path without the auth and billing that the path's route requires, unless the policy
+// explicitly allows it or there is a warning about the route that the request took.
+func TestTable_RandomPoliciesHaveNoUnreportedBypass(t *testing.T) {
 	random, paths := rand.New(rand.NewPCG(34, 1)), pathsUpTo(4)
 	auths := slices.Sorted(maps.Keys(forms))
 	var sound, warned, closed int
@@ -162,7 +171,7 @@ func TestTable_RandomPoliciesHaveNoSilentWayAroundACheck(t *testing.T) {
 		parsed, err := policy.Parse("p", []byte(text))
 		if err != nil {
 			if !strings.Contains(err.Error(), "doesn't inherit") {
-				t.Fatalf("%s%v", text, err)
+				t.Fatalf("parsing the policy:\n%s%v", text, err)
 			}
 			continue
 		}
@@ -179,7 +188,7 @@ func TestTable_RandomPoliciesHaveNoSilentWayAroundACheck(t *testing.T) {
 			}
 			r := routeOf(routes, path)
 			if got := string(found.AppendTarget(nil, []byte(path))); found.Prefix != r.prefix || got != cmp.Or(r.atUpstream(path), "/") {
-				t.Fatalf("%s%s takes %q to %s", text, path, found.Prefix, got)
+				t.Fatalf("%s%s: got route %q and upstream path %s, want %q and %s", text, path, found.Prefix, got, r.prefix, cmp.Or(r.atUpstream(path), "/"))
 			}
 			leak := unexplainedLeak(routes, r, path)
 			isNamed := slices.ContainsFunc(warnings, func(w Warning) bool {
@@ -194,6 +203,6 @@ func TestTable_RandomPoliciesHaveNoSilentWayAroundACheck(t *testing.T) {
 		}
 	}
 	if sound < 500 || warned < 500 || closed < 500 {
-		t.Errorf("too few cases of a kind: %d sound policies, %d requests with a warning, %d closed", sound, warned, closed)
+		t.Errorf("too little coverage: %d policies without warnings, %d bypasses with a warning and %d refused requests, want at least 500 of each", sound, warned, closed)
 	}
 }

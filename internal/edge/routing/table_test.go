@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// tableOf returns the table for routes in YAML's flow style, without braces. GATEWAY_UPSTREAM is API. The route
-// /limited has a limit per minute.
+// tableOf builds a table from routes, a YAML flow mapping without its outer braces. API stands for the default upstream's
+// URL. A route named /limited gets a per-minute rate limit.
 func tableOf(t testing.TB, proxyAuth, routes string) *Table {
 	t.Helper()
 	limits := ""
@@ -25,7 +25,7 @@ func tableOf(t testing.TB, proxyAuth, routes string) *Table {
 	return New(configs.Settings{ProxyAuth: proxyAuth, Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}, parsed)
 }
 
-func TestTable_ClosesOrNamesEachWayAroundACheck(t *testing.T) {
+func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
 	const (
 		users = "{roles: [authenticated]}"
 		admin = "{roles: [service_role], permissions: [admin]}"
@@ -33,7 +33,7 @@ func TestTable_ClosesOrNamesEachWayAroundACheck(t *testing.T) {
 	for _, c := range []struct {
 		name              string
 		proxyAuth, routes string
-		closed, open      string // space-separated paths that are refused, and that are routed
+		closed, open      string // space-separated paths that must be refused (closed) or routed (open)
 		warning           string // "ROUTE: part of the text", or empty if there is no warning
 	}{
 		// Stripping.
@@ -156,7 +156,7 @@ func TestTable_ClosesOrNamesEachWayAroundACheck(t *testing.T) {
 			routes:    "/a: {preflight: refuse}, /a/b: {preflight: forward}",
 		},
 
-		// Names of one host.
+		// Different names for the same host.
 		{
 			name:      "localhost equals 127.0.0.1",
 			proxyAuth: "optional",
@@ -321,7 +321,7 @@ func TestTable_RefusesSpellingsOfADeniedPath(t *testing.T) {
 	table := tableOf(t, "optional", "/internal: {auth: deny}, /account: {auth: {roles: [authenticated]}}")
 	for _, path := range []string{"/INTERNAL", "//internal", "/a/../internal", "/%61ccount", "/account;a"} {
 		if _, err := table.Find(path); !errors.Is(err, ErrAmbiguous) {
-			t.Errorf("%s: %v", path, err)
+			t.Errorf("Find(%q) returned %v, want ErrAmbiguous", path, err)
 		}
 	}
 }
@@ -338,12 +338,12 @@ func TestTable_DefaultForPreflights(t *testing.T) {
 			got += r.Preflight + " "
 		}
 		if got != want {
-			t.Errorf("%s: got %s", setting, got)
+			t.Errorf("default %s: got preflight settings %q, want %q", setting, got, want)
 		}
 	}
 }
 
-// BenchmarkNew has the most routes that a policy may have, all stripped to the same path, and no two alike.
+// BenchmarkNew uses the maximum number of routes. They all strip to the same upstream path, and each has different auth.
 func BenchmarkNew(b *testing.B) {
 	var routes strings.Builder
 	for i := range 10_000 {
@@ -354,20 +354,20 @@ func BenchmarkNew(b *testing.B) {
 	}
 }
 
-func TestRoute_AdmitsNobodyIfStrippingClosesIt(t *testing.T) {
+func TestRoute_AdmitsNobodyIfStrippedPathsBelongToStricterRoute(t *testing.T) {
 	route := tableOf(t, configs.ProxyAuthRequired, `/webhooks: {auth: "off", strip_prefix: true}`).Routes()[1]
 	if got := route.Admits(); !strings.HasPrefix(got, "nobody, because its paths belong to the default route") {
-		t.Errorf("got %q", got)
+		t.Errorf("Admits() = %q, want nobody, because its paths belong to the default route", got)
 	}
 }
 
-func TestTable_RefusesSpellingsOfTheRegistryOnlyIfThereIsOne(t *testing.T) {
+func TestTable_RefusesRegistryPathsOnlyIfRegistryIsEnabled(t *testing.T) {
 	settings := configs.Settings{Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}
 	for scheme, want := range map[string]error{"": nil, configs.SchemeBolt: ErrNotFound} {
 		settings.Registry.Scheme = scheme
 		for _, path := range []string{"//registry/projects", "/Registry", "/%72egistry/changes"} {
 			if _, err := New(settings, nil).Find(path); !errors.Is(err, want) {
-				t.Errorf("with the registry %q, %s gave %v, want %v", scheme, path, err, want)
+				t.Errorf("registry scheme %q: Find(%q) returned %v, want %v", scheme, path, err, want)
 			}
 		}
 	}

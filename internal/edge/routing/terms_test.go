@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-func TestTerms_NoOtherMethodOrSpellingEvadesAWindow(t *testing.T) {
+func TestTerms_MethodOrPathVariantsCannotEvadeRateLimit(t *testing.T) {
 	const text = `
 routes:
   /:         {auth: required, limit_groups: %[1]s}
@@ -19,8 +19,8 @@ plans:
   free: {routes: {x: {requests_per_hour: 5}, y: {caller_requests_per_10s: 5}, %[3]s}}`
 
 	for _, c := range []struct {
-		ofOthers, ofDelete, further string
-		isRefused                   bool
+		otherGroups, deleteGroups, extraLimit string
+		isRefused                             bool
 	}{
 		{"[]", "x", "", true},
 		{"y", "x", "", true},
@@ -30,7 +30,7 @@ plans:
 		{"[x, y]", "y", "", false},
 		{"[]", "without_limit", "", false},
 	} {
-		parsed, err := policy.Parse("p", fmt.Appendf(nil, text, c.ofOthers, c.ofDelete, c.further))
+		parsed, err := policy.Parse("p", fmt.Appendf(nil, text, c.otherGroups, c.deleteGroups, c.extraLimit))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -44,7 +44,7 @@ plans:
 		} {
 			_, err := table.Match(&request)
 			if _, isRefused := errors.AsType[*StricterRouteError](err); isRefused != c.isRefused {
-				t.Errorf("with %+v, the request %+v gets the error %v; want it refused: %t", c, request, err, c.isRefused)
+				t.Errorf("case %+v, request %+v: got error %v, want refused: %t", c, request, err, c.isRefused)
 			}
 		}
 	}

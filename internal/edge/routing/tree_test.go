@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-var prefixes = []string{"/", "/admin", "/admin/open", "/open", "/open/x/admin", "/Files"} // a longer one comes later
+var prefixes = []string{"/", "/admin", "/admin/open", "/open", "/open/x/admin", "/Files"} // parents must come before their children
 
 func newTree() *Tree[string] {
 	var tree Tree[string]
@@ -35,14 +35,14 @@ func TestFind(t *testing.T) {
 		for sent := range strings.FieldsSeq(paths) {
 			got, ambiguous := tree.Find(sent)
 			if ambiguous != (want == "ambiguous") || !ambiguous && *got != want {
-				t.Errorf("%s: route %s, ambiguous: %t; want %s", sent, *got, ambiguous, want)
+				t.Errorf("Find(%q): got route %s, ambiguous: %t; want %s", sent, *got, ambiguous, want)
 			}
 		}
 	}
 }
 
-// habits are what servers do to a path. None uses the code under test.
-var habits = []func(string) string{
+// pathRewrites are the ways that servers normalize a path. None uses the code under test.
+var pathRewrites = []func(string) string{
 	path.Clean,
 	strings.NewReplacer(`\`, "/").Replace,
 	strings.NewReplacer("%2e", ".").Replace,
@@ -76,8 +76,8 @@ func randomPath(random *rand.Rand) string {
 	return strings.Join(parts[:len(parts)-1], "")
 }
 
-// Whatever a server does to an accepted path, in whatever order, the path stays within its route.
-func TestFind_EveryReadingHasTheSameRoute(t *testing.T) {
+// An accepted path must stay within its route, whichever rewrites a server applies and in whatever order.
+func TestFind_RouteIsUnchangedByServerRewrites(t *testing.T) {
 	const paths = 3000
 	tree, random, accepted := newTree(), rand.New(rand.NewPCG(1, 2)), 0
 	for range paths {
@@ -89,15 +89,15 @@ func TestFind_EveryReadingHasTheSameRoute(t *testing.T) {
 		accepted++
 		for range 4 {
 			read := sent
-			for _, i := range random.Perm(len(habits)) {
-				if read = habits[i](read); longestPrefix(read) != *want {
-					t.Fatalf("%s has the route %s, but a server may read it as %s", sent, *want, read)
+			for _, i := range random.Perm(len(pathRewrites)) {
+				if read = pathRewrites[i](read); longestPrefix(read) != *want {
+					t.Fatalf("%s matched route %s, but a server may read it as %s", sent, *want, read)
 				}
 			}
 		}
 	}
 	if accepted < paths/4 {
-		t.Errorf("only %d of %d paths were accepted", accepted, paths)
+		t.Errorf("only %d of %d paths were accepted, want at least a quarter", accepted, paths)
 	}
 }
 
@@ -119,7 +119,7 @@ func BenchmarkFind(b *testing.B) {
 	const path = "/api/service-57/orders/4711"
 	for b.Loop() {
 		if value, ambiguous := tree.Find(path); *value != 57 || ambiguous || MightReachLocks(path) {
-			b.Fatal(*value, ambiguous)
+			b.Fatalf("Find: got route %d, ambiguous: %t; want 57, unambiguous and outside /locks", *value, ambiguous)
 		}
 	}
 }
