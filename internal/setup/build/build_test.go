@@ -30,15 +30,15 @@ func TestVersionAndCommit(t *testing.T) {
 	} {
 		got := version(&c.info)
 		if commit := commit(&c.info, got); got != c.version || commit != c.commit {
-			t.Errorf("%s: version %s, commit %s", name, got, commit)
+			t.Errorf("%s: got version %q and commit %q, want %q and %q", name, got, commit, c.version, c.commit)
 		}
 	}
 }
 
-func TestCommit_ComesFromTheLinkersVersionWithoutGit(t *testing.T) {
+func TestCommit_IsParsedFromVersionWithoutVCSInfo(t *testing.T) {
 	for given, want := range map[string]string{"0.5.0-dev.g1234abc": "1234abc", "0.5.0-dev.g1234abc.dirty": "1234abc, modified", "0.5.0": "unknown"} {
 		if got := commit(&debug.BuildInfo{}, given); got != want {
-			t.Errorf("%s: got %q, want %q", given, got, want)
+			t.Errorf("version %s: got commit %q, want %q", given, got, want)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func TestAdmin_WarnsIfReachableWithoutPassword(t *testing.T) {
 		var settings configs.Settings
 		settings.AdminAddr, settings.AdminPasswordFile = c.addr, c.passwordFile
 		if got := Settings(settings, nil); slices.Contains(got, OpenAdmin) != c.warns {
-			t.Errorf("%+v: got %q", c, got)
+			t.Errorf("%+v: got warnings %q, want the OpenAdmin warning: %t", c, got, c.warns)
 		}
 	}
 }

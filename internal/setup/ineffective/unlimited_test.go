@@ -14,19 +14,19 @@ func TestSettings_WarnIfLimitsCanBeSkippedByAccident(t *testing.T) {
 		noRoute = "p: paths without a route"
 	)
 	for name, c := range map[string]struct{ auth, policy, want string }{
-		"no routes":               {"", limited, noRoute},
-		"a blank variable":        {`""`, limited, noRoute},
-		"a limit of a plan":       {"", "plans: {free: {requests_per_month: 5}}", noRoute},
-		"a limit for callers":     {"", "default: {caller_requests_per_day: 5}", noRoute},
-		"other paths":             {"", limited + "routes: {/a: {auth: required}}", noRoute},
-		"routes without auth":     {"", limited + "routes: {/: {auth: deny}, /a: {}, /b: {auth: off}, /c: {}}", "p:2: routes./a, p:2: routes./c"},
-		"a limit by address ends": {"", limited + "routes: {/: {ip_requests_per_minute: 9}, /a: {ip_requests_per_minute: none}}", "p:2: routes./a"},
+		"no routes":                {"", limited, noRoute},
+		"a blank variable":         {`""`, limited, noRoute},
+		"a plan limit":             {"", "plans: {free: {requests_per_month: 5}}", noRoute},
+		"a per-caller limit":       {"", "default: {caller_requests_per_day: 5}", noRoute},
+		"other paths":              {"", limited + "routes: {/a: {auth: required}}", noRoute},
+		"routes without auth":      {"", limited + "routes: {/: {auth: deny}, /a: {}, /b: {auth: off}, /c: {}}", "p:2: routes./a, p:2: routes./c"},
+		"a per-IP limit is lifted": {"", limited + "routes: {/: {ip_requests_per_minute: 9}, /a: {ip_requests_per_minute: none}}", "p:2: routes./a"},
 
 		"optional in the variable": {"optional", limited, ""},
 		"required in the variable": {"required", limited, ""},
 		"optional in the route":    {"", limited + "routes: {/: {auth: optional}}", ""},
 		"required in the route":    {"", limited + "routes: {/: {auth: required}}", ""},
-		"a limit by address":       {"", limited + "routes: {/: {ip_requests_per_minute: 9}, /a: {}}", ""},
+		"a per-IP limit":           {"", limited + "routes: {/: {ip_requests_per_minute: 9}, /a: {}}", ""},
 		"only limits for locks":    {"", "default: {locks_per_minute: 5}", ""},
 		"a warning about the cost": {"", limited + "routes: {/: {cost: 1}}", ""},
 	} {
@@ -51,22 +51,22 @@ func TestSettings_WarnIfLimitsCanBeSkippedByAccident(t *testing.T) {
 			}
 		}
 		if got := strings.Join(places, ", "); got != c.want {
-			t.Errorf("%s: there are warnings about %q, want %q", name, got, c.want)
+			t.Errorf("%s: got warnings about %q, want %q", name, got, c.want)
 		}
 	}
 }
 
-func TestSettings_WarnAboutARouteWithoutALimitBesideALimitedRoot(t *testing.T) {
+func TestSettings_WarnAboutUnlimitedRouteWhenRootIsLimited(t *testing.T) {
 	const (
 		hourly = "default: {routes: {/: {requests_per_hour: 5000}}}\n"
 		files  = "routes: {/: {}, /files: {max_body: 20MB}}"
 		plans  = "plans: {free: {routes: {/: {requests_per_minute: 5}}, credits_per_day: 100}, pro: {}}\n"
 	)
 	for name, c := range map[string]struct{ policy, want string }{
-		"a limit of /":     {hourly + files, "/files"},
-		"a group of /":     {"default: {routes: {all: {requests_per_second: 9}}}\nroutes: {/: {limit_groups: all}, /a: {}, /b: {limit_groups: all}}", "/a"},
-		"a pattern":        {hourly + "routes: {/: {}, GET /*: {auth: required}}", "GET /*"},
-		"only free routes": {plans + "routes: {/: {cost: 1}, /a: {cost: 1}, /b: {cost: 0}}", "/b"},
+		"a limit on /":       {hourly + files, "/files"},
+		"a limit group on /": {"default: {routes: {all: {requests_per_second: 9}}}\nroutes: {/: {limit_groups: all}, /a: {}, /b: {limit_groups: all}}", "/a"},
+		"a pattern":          {hourly + "routes: {/: {}, GET /*: {auth: required}}", "GET /*"},
+		"only free routes":   {plans + "routes: {/: {cost: 1}, /a: {cost: 1}, /b: {cost: 0}}", "/b"},
 		"only unbilled routes": {
 			"default: {requests_per_day: 9, routes: {/: {requests_per_hour: 5}}}\nroutes: {/: {}, /a: {}, /b: {billable: false}}", "/b",
 		},
@@ -96,7 +96,7 @@ func TestSettings_WarnAboutARouteWithoutALimitBesideALimitedRoot(t *testing.T) {
 			}
 		}
 		if got := strings.Join(routes, ", "); got != c.want {
-			t.Errorf("%s: there are warnings about %q, want %q", name, got, c.want)
+			t.Errorf("%s: got warnings about %q, want %q", name, got, c.want)
 		}
 	}
 }

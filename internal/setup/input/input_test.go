@@ -9,14 +9,14 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestText_ReadsEverySavedForm(t *testing.T) {
+func TestText_ReadsEveryTextEncoding(t *testing.T) {
 	const text = "# Müller 🔒\nname: a\n"
 	forms := testkit.SavedForms(text)
 	forms["joined with copy"] = "\ufeff# Müller 🔒\r\n\ufeffname: a\r\n\x1a"
 	forms["converted to CRLF twice"] = strings.ReplaceAll(text, "\n", "\r\r\n")
 	for name, saved := range forms {
 		if got := Text([]byte(saved)); string(got) != text {
-			t.Errorf("%s: %q", name, got)
+			t.Errorf("file saved as %s: got %q, want %q", name, got, text)
 		}
 	}
 }
@@ -25,7 +25,7 @@ func TestText_KeepsBinaryData(t *testing.T) {
 	for _, start := range []string{"\xff\xfe", "a\x00", "a\r"} {
 		data := start + strings.Repeat("\x9c", 30)
 		if got := Text([]byte(data)); string(got) != data {
-			t.Errorf("%q became %q", data, got)
+			t.Errorf("Text(%q) = %q, want it unchanged", data, got)
 		}
 	}
 }
@@ -38,7 +38,7 @@ func TestCheckText(t *testing.T) {
 		"\x1b[0m":           "1 control character U+001B",
 	} {
 		if got := fmt.Sprint(CheckText([]byte(text))); !strings.HasPrefix(got, want) {
-			t.Errorf("%q: got %s, want %s", text, got, want)
+			t.Errorf("CheckText(%q) = %s, want %s", text, got, want)
 		}
 	}
 }
@@ -56,7 +56,7 @@ func TestClean(t *testing.T) {
 	} {
 		for _, value := range values {
 			if got := Clean(value); got != want {
-				t.Errorf("%q: got %q, want %q", value, got, want)
+				t.Errorf("Clean(%q) = %q, want %q", value, got, want)
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func TestCheckLiteral(t *testing.T) {
 	} {
 		for _, value := range values {
 			if got := fmt.Sprint(CheckLiteral(value)); !strings.Contains(got, want) {
-				t.Errorf("%q: got %s, want %s", value, got, want)
+				t.Errorf("CheckLiteral(%q) = %s, want %s", value, got, want)
 			}
 		}
 	}
@@ -82,23 +82,23 @@ func TestParseDuration(t *testing.T) {
 		"0": 0, `"30s"`: 30 * time.Second, "90d": 2160 * time.Hour, "1d12h": 36 * time.Hour, "-1.5d": -36 * time.Hour, "0.1d": 144 * time.Minute,
 	} {
 		if got, err := ParseDuration(text); got != want || err != nil {
-			t.Errorf("%q: %v, %v", text, got, err)
+			t.Errorf("ParseDuration(%q) = %v, %v; want %v", text, got, err, want)
 		}
 	}
 	for _, text := range []string{"", "d", "90 d", "90days", "1,5d", "1.2.3d", "1..5d", "2w", "106752d", strings.Repeat("9", 400) + "d"} {
 		if got, err := ParseDuration(text); !strings.HasPrefix(fmt.Sprint(err), "use the units") {
-			t.Errorf("%q: %v, %v", text, got, err)
+			t.Errorf("ParseDuration(%q) = %v, %v; want an error that lists the units", text, got, err)
 		}
 	}
 	if _, err := ParseDuration("30"); !strings.HasPrefix(fmt.Sprint(err), "add a unit") {
-		t.Errorf("without a unit: %v", err)
+		t.Errorf("ParseDuration without a unit: got error %v, want advice to add one", err)
 	}
 }
 
 func TestClosest(t *testing.T) {
 	for typed, want := range map[string]string{"lock.manage": "locks.manage", "PLAN": "plan", "plasn": "plan", "users.manage": "", "p": ""} {
 		if got := Closest(typed, "locks.manage", "plan", "plans"); got != want {
-			t.Errorf("%q: got %q, want %q", typed, got, want)
+			t.Errorf("Closest(%q) = %q, want %q", typed, got, want)
 		}
 	}
 }

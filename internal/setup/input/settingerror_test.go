@@ -13,6 +13,6 @@ func TestWithoutSetting_KeepsOtherNamesAndQuotedText(t *testing.T) {
 
 	const want = "can't open \"A: file\"\nB: too long"
 	if got := WithoutSetting(err, "A").Error(); got != want {
-		t.Errorf("%q without the setting A is %q, want %q", err, got, want)
+		t.Errorf("WithoutSetting(%q, A) = %q, want %q", err, got, want)
 	}
 }
