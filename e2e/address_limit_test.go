@@ -21,15 +21,15 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// loginsPerMinute is a loginSite's limit for one address at one gateway.
+// loginsPerMinute is a loginSite's per-IP limit on each gateway.
 const loginsPerMinute = 2
 
-// loginSite is an API with a login, behind haproxy and two gateways that share a Redis.
+// loginSite is an API with a login route, served through haproxy and two gateways that share a Redis server.
 type loginSite struct {
 	t        *testing.T
 	redis    *redistest.Server
 	project  uuid.UUID
-	balancer *harness.Gateway // only for making clients
+	balancer *harness.Gateway // only used to create clients
 	arrived  atomic.Int64
 }
 
@@ -54,8 +54,8 @@ func startLoginSite(t *testing.T) *loginSite {
 	return s
 }
 
-// flood lets the first addresses of 127.0.NETWORK.0/24 exceed their limits. Each of 8 workers calls between after
-// each address.
+// flood exceeds the login limit from each of the first addresses in 127.0.NETWORK.0/24. It uses 8 workers, each of
+// which calls between after every address.
 func (s *loginSite) flood(network, addresses byte, between func()) {
 	const workers = 8
 	var admitted atomic.Int64
@@ -75,7 +75,8 @@ func (s *loginSite) flood(network, addresses byte, between func()) {
 	}
 }
 
-// guessPasswords sends more logins than two gateways allow in two minutes. Each claims to come from another address.
+// guessPasswords sends more logins than two gateways allow in two minutes, each with a different forged
+// X-Forwarded-For.
 func (s *loginSite) guessPasswords(address net.IP) (admitted int64) {
 	c := s.balancer.ClientWith(s.t, "").From(address)
 	defer c.HTTP.CloseIdleConnections()
@@ -98,7 +99,8 @@ func (s *loginSite) guessPasswords(address net.IP) (admitted int64) {
 	return admitted
 }
 
-// routineKeys matches the keys of the audit history, which has the refusals, and those of the gateways' health checks.
+// routineKeys matches the keys written by the audit history, which records the refusals, and by the gateways' health
+// checks.
 var routineKeys = regexp.MustCompile(`^\{audit\}|^\{[0-]+\}:(lease:ping-.*|leases|names|fence|quota|primary|lineage)$`)
 
 // storedKeys returns the keys in Redis, except routineKeys.
@@ -110,19 +112,19 @@ func (s *loginSite) storedKeys() []string {
 	return slices.DeleteFunc(keys, routineKeys.MatchString)
 }
 
-func TestAddressLimit_FloodCostsNoLockAndNeedsNoStore(t *testing.T) {
+func TestAddressLimit_StopsFloodWithoutUsingStoreOrAffectingLocks(t *testing.T) {
 	t.Parallel()
 	s := startLoginSite(t)
 
-	// The holder shares its address with a part of the flood.
+	// The lock holder uses one of the flooding addresses.
 	holder, owner := s.balancer.Client(t, s.project).From(net.IPv4(127, 0, 1, 1)), uuid.New()
 	held := holder.Acquire("report", owner, 600).Granted(http.StatusCreated)
-	known := append(s.storedKeys(), "{"+s.project.String()+"}:quota") // the holder's own count may just have expired
+	known := append(s.storedKeys(), "{"+s.project.String()+"}:quota") // the holder's own counter may have just expired
 
 	s.flood(1, 120, func() {
 		r, err := holder.Send(harness.Renew("report", owner, 600))
 		if renewed, _ := r.ParseLease(); err != nil || renewed.Token != held.Token {
-			t.Errorf("a renewal during the flood got %v, %v, want the lease with the token %d", r, err, held.Token)
+			t.Errorf("a renewal during the flood got %v, %v, want the lease with fencing token %d", r, err, held.Token)
 		}
 	})
 	holder.Acquire("report", uuid.New(), 600).Want(http.StatusConflict, "lock_held")
@@ -133,5 +135,5 @@ func TestAddressLimit_FloodCostsNoLockAndNeedsNoStore(t *testing.T) {
 	s.redis.Kill()
 	holder.Read("report").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
 	s.flood(2, 16, func() {})
-	s.redis.Restart(t) // or the gateways would wait for it when they stop
+	s.redis.Restart(t) // otherwise the gateways would wait for it at shutdown
 }

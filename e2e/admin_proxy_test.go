@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// startRefusingProxy starts a proxy that counts its requests. Its tests need whole processes, because Go reads
-// HTTP_PROXY only once.
+// startRefusingProxy starts an HTTP proxy that counts requests and responds with 502. Tests that use it need a separate
+// process, because Go reads HTTP_PROXY only once.
 func startRefusingProxy(t *testing.T) (proxy *httptest.Server, proxied *atomic.Int64) {
 	t.Helper()
 	proxied = new(atomic.Int64)
@@ -23,7 +23,7 @@ func startRefusingProxy(t *testing.T) (proxy *httptest.Server, proxied *atomic.I
 	return proxy, proxied
 }
 
-func TestLocksURL_ReachesThisMachineWithoutAProxy(t *testing.T) {
+func TestLocksURL_BypassesProxyForLocalAddresses(t *testing.T) {
 	t.Parallel()
 	proxy, proxied := startRefusingProxy(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -37,16 +37,16 @@ func TestLocksURL_ReachesThisMachineWithoutAProxy(t *testing.T) {
 			r := harness.Call(t, harness.Settings{"HTTP_PROXY": proxy.URL, "LOCKS_URL": url, "LOCKS_KEY": "sk-key"}, "", strings.Fields(command)...)
 
 			if isProxied := proxied.Swap(0) > 0; isProxied != wantProxied {
-				t.Errorf("gateway %s at %s has used the proxy: %v; want %v: %s", command, url, isProxied, wantProxied, r.Stderr)
+				t.Errorf("gateway %s at %s: used the proxy = %v, want %v; stderr: %s", command, url, isProxied, wantProxied, r.Stderr)
 			}
 			if !wantProxied && !strings.Contains(r.Stderr, "Reached directly") {
-				t.Errorf("gateway %s at %s has printed %q, want the server's refusal", command, url, r.Stderr)
+				t.Errorf("gateway %s at %s printed %q, want the server's refusal", command, url, r.Stderr)
 			}
 		}
 	}
 }
 
-func TestAdminCommands_ReachThisMachineWithoutAProxy(t *testing.T) {
+func TestAdminCommands_BypassProxyForLocalAddresses(t *testing.T) {
 	t.Parallel()
 	proxy, proxied := startRefusingProxy(t)
 
@@ -66,7 +66,7 @@ func TestAdminCommands_ReachThisMachineWithoutAProxy(t *testing.T) {
 		for _, command := range commands {
 			r := ask(host, command)
 			if sent := proxied.Swap(0); r.Code != 0 || sent != 0 {
-				t.Errorf("gateway %s at %s: exit code %d, and %d requests at the proxy; want 0 and 0: %s", command, host+port, r.Code, sent, r.Stderr)
+				t.Errorf("gateway %s at %s: got exit code %d and %d proxied requests, want 0 and 0; stderr: %s", command, host+port, r.Code, sent, r.Stderr)
 			}
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// TestAuditStrict_RenewalsPassHAProxyWhileAllLogsFail runs the manual's recipe.
-func TestAuditStrict_RenewalsPassHAProxyWhileAllLogsFail(t *testing.T) {
+// This test uses the haproxy configuration from the manual.
+func TestAuditStrict_HAProxyForwardsRenewalsWhenAllLogsFail(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	project := uuid.New()
@@ -25,22 +25,22 @@ func TestAuditStrict_RenewalsPassHAProxyWhileAllLogsFail(t *testing.T) {
 	}
 	one, two := harness.Start(t, shared), harness.Start(t, shared)
 
-	balancer := harness.New(t, shared) // isn't started: it only makes the client
+	balancer := harness.New(t, shared) // never started; only used to create the client
 	balancer.URL = "http://" + startHAProxyWith(t, haproxyForStrict(t, one, two))
 	c, token := balancer.Client(t, project), uuid.New()
 	c.Acquire("held", token, 600).Granted(http.StatusCreated)
 
 	resumeOne := stallAuditLog(t, one, project)
-	inARow := 0
+	consecutive := 0
 	testkit.Eventually(t, "the second gateway gets all requests", func() bool {
-		if inARow++; c.Do(harness.Get("/")).Status != http.StatusOK {
-			inARow = 0
+		if consecutive++; c.Do(harness.Get("/")).Status != http.StatusOK {
+			consecutive = 0
 		}
-		return inARow == 4
+		return consecutive == 4
 	})
 
 	resumeTwo := stallAuditLog(t, two, project)
-	testkit.Eventually(t, "haproxy has no gateway left", func() bool {
+	testkit.Eventually(t, "haproxy has marked both gateways as down", func() bool {
 		r := c.Do(harness.Get("/"))
 		return r.Status == http.StatusServiceUnavailable && r.Header.Get(harness.RequestIDHeader) == ""
 	})
@@ -55,7 +55,7 @@ func TestAuditStrict_RenewalsPassHAProxyWhileAllLogsFail(t *testing.T) {
 	testkit.Eventually(t, "requests are forwarded again", func() bool { return c.Do(harness.Get("/")).Status == http.StatusOK })
 }
 
-func TestAuditStrict_RenewalsPassTheRegionalHAProxyWhileTheLogsAtHomeFail(t *testing.T) {
+func TestAuditStrict_RegionalHAProxyForwardsRenewalsWhenHomeRegionLogsFail(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	filler := uuid.New()
@@ -65,19 +65,19 @@ func TestAuditStrict_RenewalsPassTheRegionalHAProxyWhileTheLogsAtHomeFail(t *tes
 	c.Acquire("held", token, 600).Granted(http.StatusCreated)
 
 	stallAuditLog(t, r.home, filler)
-	testkit.Eventually(t, "haproxy has no gateway left at home", func() bool {
+	testkit.Eventually(t, "haproxy has marked the home region as down", func() bool {
 		fenced := c.Do(harness.Get("/").With("X-Volcano-Fence", "held=1"))
 		return fenced.Status == http.StatusServiceUnavailable && fenced.Header.Get(harness.RequestIDHeader) == ""
 	})
 	c.Renew("held", token, 600).Granted(http.StatusOK)
 }
 
-// strictRecipes returns the path of a file with the manual's recipes for a strict log.
+// strictRecipes returns the path of a file that holds the manual's haproxy recipes for a strict audit log.
 func strictRecipes(t *testing.T) string {
 	return fixture.PageSection(t, "../docs/load-balancers.md", "With a strict audit log")
 }
 
-// regionalForStrict changes the regional recipe as the manual says.
+// regionalForStrict adapts the regional recipe to a strict audit log, following the manual.
 func regionalForStrict(t *testing.T, recipe string) string {
 	page := harness.ReadFile(t, strictRecipes(t))
 	rule := regexp.MustCompile(`use_backend running if locks \{.*\}`).FindString(page)
@@ -88,7 +88,8 @@ func regionalForStrict(t *testing.T, recipe string) string {
 	return strings.Replace(recipe, "use_backend home", rule+"\n  use_backend home", 1) + running
 }
 
-// haproxyForStrict returns the recipe, and the backends that it adds to, for these gateways.
+// haproxyForStrict combines the strict audit recipe with the production backends that it extends, and points both at
+// the given gateways.
 func haproxyForStrict(t *testing.T, one, two *harness.Gateway) string {
 	before, backend, _ := strings.Cut(harness.ReadFile(t, "../docs/production.md"), "default_backend gateways\n")
 	rule := before[strings.LastIndex(before, "use_backend"):]
@@ -99,7 +100,7 @@ func haproxyForStrict(t *testing.T, one, two *harness.Gateway) string {
 		return strings.TrimPrefix(g.URL, "http://") + " port " + g.AdminURL[strings.LastIndex(g.AdminURL, ":")+1:]
 	}
 	return strings.NewReplacer(
-		"gateways", "ready", // the listener has that name here
+		"gateways", "ready", // startHAProxyWith already uses "gateways" for its listener
 		"127.0.0.1:8080 port 9090", server(one), "127.0.0.1:8081 port 9091", server(two),
 		"  option httpchk ", "  timeout check 20s\n  option httpchk ", // on a busy machine, haproxy would otherwise mark a slow gateway as down
 	).Replace(rule + "default_backend gateways\n" + recipe + backend)

@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// systemd gives a service a socket as its stdout, and that can't be opened by a path.
-func TestAuditLog_PathOfAStreamWorksWithASocket(t *testing.T) {
+// Under systemd, a service's stdout is a socket, which can't be opened by path.
+func TestAuditLog_StdoutAndStderrPathsWorkWithSockets(t *testing.T) {
 	t.Parallel()
 	ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
 	if err != nil {
@@ -23,7 +23,7 @@ func TestAuditLog_PathOfAStreamWorksWithASocket(t *testing.T) {
 		check.Stdout = stream
 		check.Stderr = stream
 		if err := check.Run(); err != nil {
-			t.Errorf("gateway check with GATEWAY_AUDIT_LOG=%s gave the error %v, want none", path, err)
+			t.Errorf("gateway check with GATEWAY_AUDIT_LOG=%s failed: %v", path, err)
 		}
 	}
 }

@@ -27,7 +27,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// balancers start a load balancer with its default options in front of two gateways, and return its address.
+// balancers holds functions that start a load balancer with default options in front of two gateways and return its
+// address.
 var balancers = map[string]func(t *testing.T, one, two string) string{
 	// Without option abortonclose, haproxy keeps the gateway's connection open after the client has closed its own.
 	"haproxy": func(t *testing.T, one, two string) string {
@@ -39,7 +40,7 @@ var balancers = map[string]func(t *testing.T, one, two string) string{
 	},
 }
 
-// startHAProxyWith starts haproxy with these lines after its listener's bind, and returns its address.
+// startHAProxyWith starts haproxy with the given lines appended to its listen section, and returns its address.
 func startHAProxyWith(t *testing.T, lines ...string) string {
 	address := redistest.FreeAddr(t)
 	config := harness.WriteFile(t, "haproxy.cfg", fmt.Sprintf(`
@@ -55,10 +56,10 @@ func startHAProxyWith(t *testing.T, lines ...string) string {
 	return harness.StartServer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", config), address).Address //nolint:gosec // our own arguments
 }
 
-// eachBalancer runs a test behind each balancer. The client talks to one of the gateways directly.
+// eachBalancer runs test once per load balancer. url is the balancer's URL, and direct is a client that bypasses it.
 func eachBalancer(t *testing.T, store string, test func(t *testing.T, direct *harness.Client, url string)) {
 	project := uuid.New()
-	shared, _ := lineStores[store](t)
+	shared, _ := queueStores[store](t)
 	shared["GATEWAY_JWT_SECRET"] = harness.NewSecret()
 	shared["GATEWAY_POLICY_FILE"] = fixture.Unlimited(t, project)
 	one, two := harness.Start(t, shared), harness.Start(t, shared)
@@ -71,14 +72,14 @@ func eachBalancer(t *testing.T, store string, test func(t *testing.T, direct *ha
 	}
 }
 
-// The callers of TestBalancer_CallersWithADeadline.
+// Parameters for deadlineCallers.
 const (
 	callersPerLanguage = 3
 	callerDeadline     = 1500 * time.Millisecond
 	callerWork         = 10 * time.Millisecond
 )
 
-// deadlineCallers take a lock again and again, and give up when their deadline has passed.
+// deadlineCallers is a group of callers that repeatedly acquire a lock and give up on each attempt at a deadline.
 type deadlineCallers struct {
 	url, credential, key string
 	slots                int
@@ -98,7 +99,7 @@ func (d *deadlineCallers) add(language string, call deadlineCall) {
 	d.calls[language] = append(d.calls[language], call)
 }
 
-// count returns the numbers of calls that began after a time, and of those that have failed.
+// count returns how many calls started after the given time, and how many of those failed.
 func (d *deadlineCallers) count(language string, after time.Time) (all, failed int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -114,7 +115,7 @@ func (d *deadlineCallers) count(language string, after time.Time) (all, failed i
 	return all, failed
 }
 
-// runInGo is one caller. It finishes its call when ctx ends.
+// runInGo runs one Go caller. When ctx is done, the caller finishes its current call and returns.
 func (d *deadlineCallers) runInGo(ctx context.Context, t *testing.T) {
 	client := locks.New(d.url, d.credential)
 	var options []locks.Option
@@ -139,7 +140,8 @@ func (d *deadlineCallers) runInGo(ctx context.Context, t *testing.T) {
 	}
 }
 
-// runInJavaScript is all callers of that language. They finish their calls when their input ends, with ctx.
+// runInJavaScript runs all the JavaScript callers in one process. When ctx is done, it closes their stdin, and they
+// finish their current calls.
 func (d *deadlineCallers) runInJavaScript(ctx context.Context, t *testing.T) {
 	input, endInput := io.Pipe()
 	context.AfterFunc(ctx, func() { _ = endInput.Close() })
@@ -159,7 +161,7 @@ func (d *deadlineCallers) runInJavaScript(ctx context.Context, t *testing.T) {
 		var started int64
 		var gotLock bool
 		if _, err := fmt.Sscan(lines.Text(), &started, &gotLock); err != nil {
-			t.Errorf("node has printed %q", lines.Text())
+			t.Errorf("node printed %q, want a start time and a boolean", lines.Text())
 		}
 		d.add("JavaScript", deadlineCall{time.UnixMilli(started), gotLock})
 	}
@@ -168,8 +170,8 @@ func (d *deadlineCallers) runInJavaScript(ctx context.Context, t *testing.T) {
 	}
 }
 
-// One slow holder must not stall the lock: each of its successors may have given up.
-func TestBalancer_CallersWithADeadline(t *testing.T) {
+// A slow holder must not leave the lock stalled, even though every waiter queued behind it may have given up.
+func TestBalancer_TimedOutWaitersDoNotStallLock(t *testing.T) {
 	testkit.Long(t)
 	for _, store := range []string{"redis", "postgres"} {
 		eachBalancer(t, store, func(t *testing.T, direct *harness.Client, url string) {
@@ -182,14 +184,14 @@ func TestBalancer_CallersWithADeadline(t *testing.T) {
 							return
 						}
 					}
-					t.Error("in each of three rounds, less than 95 % of the calls got the lock")
+					t.Error("in each of three rounds, fewer than 95% of the calls got the lock")
 				})
 			}
 		})
 	}
 }
 
-// outlastSlowHolder reports whether 95 % of each language's calls get the lock once a slow holder has released it.
+// outlastSlowHolder reports whether at least 95% of each language's calls get the lock after a slow holder releases it.
 func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *harness.Client) bool {
 	slow, keys := uuid.New(), slots.RangeOf(d.key, d.slots).Keys()
 	for _, key := range keys {
@@ -207,7 +209,7 @@ func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *harness.Client
 	}
 
 	time.Sleep(3 * time.Second)
-	testkit.Eventually(t, "callers in JavaScript have given up too", func() bool {
+	testkit.Eventually(t, "the JavaScript callers have given up too", func() bool {
 		_, failed := d.count("JavaScript", time.Time{})
 		return failed >= callersPerLanguage
 	})
@@ -247,7 +249,7 @@ func TestBalancer_InterruptedCommandGetsNoLock(t *testing.T) {
 			t.Fatal(err)
 		}
 		if waiter.Wait() == nil {
-			t.Error("the interrupted command has succeeded")
+			t.Error("the interrupted command succeeded, want an error")
 		}
 		direct.Release("deploy", holder).Want(http.StatusNoContent, "")
 		direct.Read("deploy").Free()
@@ -306,7 +308,7 @@ func killDocumentedWaiter(t *testing.T, direct *harness.Client, balancer string)
 	direct.UntilWaiting("test", 1)
 }
 
-func TestWaiting_ClientLeavesAFrozenGateway(t *testing.T) {
+func TestWaiting_ClientThatDisconnectsFromFrozenGatewayGetsNoLock(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	g := harness.Start(t, nil)

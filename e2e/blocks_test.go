@@ -20,9 +20,8 @@ import (
 
 const blocksLimit = 8000
 
-// TestBlocks_LastGatewayAdmitsExactlyTheRest has four gateways, of which one is the previous release. The local store can
-// have only one.
-func TestBlocks_LastGatewayAdmitsExactlyTheRest(t *testing.T) {
+// This test runs four gateways, one of them from the previous release. With the local store, it can run only one.
+func TestBlocks_LastActiveGatewayAdmitsExactlyTheRemainingQuota(t *testing.T) {
 	testkit.Long(t)
 	harness.EachStoreURL(t, func(t *testing.T, url string) {
 		shared := blocksSettings(t, url)
@@ -43,7 +42,8 @@ func blocksSettings(t *testing.T, store string) harness.Settings {
 	}
 }
 
-// useUpQuota sends some requests to all gateways, and then the rest to the first. It checks their sum.
+// useUpQuota sends some requests to every gateway, then uses up the quota through the first one. It checks that the
+// total admitted equals the limit.
 func useUpQuota(t testing.TB, gateways []*harness.Gateway) {
 	project := uuid.New()
 	last := gateways[0].Client(t, project)
@@ -61,7 +61,7 @@ func useUpQuota(t testing.TB, gateways []*harness.Gateway) {
 	time.Sleep(3 * time.Second)
 	rest := blocksLimit - admitted.Load()
 	if got := sendMany(t, last, rest+100); got != rest {
-		t.Errorf("the last gateway has admitted %d requests, want %d", got, rest)
+		t.Errorf("the last gateway admitted %d requests, want %d", got, rest)
 	}
 }
 
@@ -76,7 +76,7 @@ func sendMany(t testing.TB, c *harness.Client, requests int64) int64 {
 				case err == nil && r.Status == http.StatusOK:
 					admitted.Add(1)
 				case err != nil || r.Status != http.StatusTooManyRequests:
-					t.Errorf("%v, %v", r, err)
+					t.Errorf("GET /orders: got %v, %v, want 200 or 429", r, err)
 					return
 				}
 			}
@@ -86,12 +86,12 @@ func sendMany(t testing.TB, c *harness.Client, requests int64) int64 {
 	return admitted.Load()
 }
 
-func TestBlocks_SpareTheStoreAndGoBackAtAStop(t *testing.T) {
+func TestBlocks_ReduceStoreCallsAndAreReturnedAtShutdown(t *testing.T) {
 	t.Parallel()
 	shared := blocksSettings(t, harness.StartRedis(t).URL())
 	staying := harness.Start(t, shared)
 
-	testkit.Eventually(t, "a gateway has used a block, and has stopped in the same minute", func() bool {
+	testkit.Eventually(t, "a gateway uses a block and stops within the same minute", func() bool {
 		const requests = 200
 		project := uuid.New()
 		stopping := harness.Start(t, shared)
@@ -107,19 +107,19 @@ func TestBlocks_SpareTheStoreAndGoBackAtAStop(t *testing.T) {
 			t.Fatalf("the metric shows %d requests, want %d", got, requests)
 		}
 		if after.Reset == before.Reset && after.Remaining != before.Remaining-requests-1 {
-			t.Fatalf("%d requests have changed the quota from %+v to %+v", requests+1, before, after)
+			t.Fatalf("%d requests changed the quota from %+v to %+v, want each counted once", requests+1, before, after)
 		}
 		return after.Reset == before.Reset && metricValue(t, metrics, "gateway_store_decision_duration_seconds_count") < requests
 	})
 }
 
-// metricValue returns the whole number that one series has.
+// metricValue returns the integer value of a series.
 func metricValue(t *testing.T, metrics, series string) int {
 	t.Helper()
 	found := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + ` (\d+)$`).FindStringSubmatch(metrics)
 	if found == nil {
 		t.Fatalf("the metrics lack %s", series)
 	}
-	value, _ := strconv.Atoi(found[1]) // it has only digits
+	value, _ := strconv.Atoi(found[1]) // the pattern matches only digits
 	return value
 }

@@ -18,20 +18,21 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// browserAppPolicy returns the path of the manual's policy for a browser app, with another origin for that app.
+// browserAppPolicy writes the manual's example policy for a browser app, with the app's origin replaced, and returns
+// its path.
 func browserAppPolicy(t *testing.T, origin string) string {
 	policy := fixture.CodeBlocks(t, "../docs/cors.md", "yaml")[0]
 	return harness.WriteFile(t, "policy.yaml", strings.Replace(policy, "https://app.example.com", origin, 1))
 }
 
-// loginAPI is the API of testdata/login.html.
+// loginAPI is the API that testdata/login.html calls.
 type loginAPI struct {
 	token                     string
 	preflights, revalidations atomic.Int32
 }
 
 func (a *loginAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	// It would allow every page, if the gateway didn't decide.
+	// The API allows every origin, so any restriction must come from the gateway.
 	w.Header().Set("Access-Control-Allow-Origin", r.Header.Get("Origin"))
 	w.Header().Set("Access-Control-Allow-Credentials", "true")
 
@@ -71,12 +72,12 @@ func runLoginPage(t *testing.T, host string) (browser, *harness.Gateway, *loginA
 	b.do(chromedp.Navigate(strings.Replace(site.URL, "127.0.0.1", host, 1) + "/login.html?api=" + g.URL))
 	b.untilDone()
 	if n := api.preflights.Load(); n > 0 {
-		t.Errorf("the API got %d preflights, want the gateway to answer all", n)
+		t.Errorf("the API got %d preflights, want the gateway to handle them all", n)
 	}
 	return b, g, api
 }
 
-func TestBrowserApps_AllowedPageReadsResponsesAndErrors(t *testing.T) {
+func TestBrowserApps_AllowedOriginCanReadResponsesAndErrors(t *testing.T) {
 	t.Parallel()
 	b, _, api := runLoginPage(t, "127.0.0.1")
 
@@ -91,11 +92,11 @@ func TestBrowserApps_AllowedPageReadsResponsesAndErrors(t *testing.T) {
 		"guess: 429 rate_limited"+id+quota+" Retry-After",
 	)
 	if n := api.revalidations.Load(); n != 1 {
-		t.Errorf("the page got the list twice, and the API sent %d responses with 304, want 1", n)
+		t.Errorf("after the page fetched the list twice, the API sent %d 304 responses, want 1", n)
 	}
 }
 
-func TestBrowserApps_OtherPageReadsNothing(t *testing.T) {
+func TestBrowserApps_OtherOriginCannotReadResponses(t *testing.T) {
 	t.Parallel()
 	b, g, _ := runLoginPage(t, "localhost")
 
@@ -104,7 +105,7 @@ func TestBrowserApps_OtherPageReadsNothing(t *testing.T) {
 	}
 	b.wantText(strings.Repeat("guess: TypeError\n", 21))
 
-	// The page would see the same if the gateway were down.
+	// The page would see the same errors if the gateway were down, so check that it really responded.
 	testkit.Eventually(t, "the audit log has the errors that the page couldn't read", func() bool {
 		return fixture.ContainsAll(g.Stdout.String(), []string{`"status":401`, `"status":403`, `"status":413`, `"status":429`})
 	})
@@ -139,10 +140,10 @@ func TestBrowserApps_RequestIDExplainsEachRefusal(t *testing.T) {
 		for name, reader := range map[string]*harness.Gateway{"this release": g, "the previous release": previous} {
 			reader.UntilAdmin(t, "/requests/"+id, r.Request.Path)
 			if status, page := reader.AdminGet("/requests/" + id); status != http.StatusOK || !fixture.ContainsAll(page, words) {
-				t.Errorf("the console of %s has status %d for %v, want 200 and %q:\n%s", name, status, r, words, page)
+				t.Errorf("the console of %s returned status %d for %v, want 200 and %q:\n%s", name, status, r, words, page)
 			}
 			if got := harness.Call(t, nil, "", "audit", id, "--admin", reader.AdminURL); got.Code != 0 || !fixture.ContainsAll(got.Stdout, words) {
-				t.Errorf("gateway audit asked %s about %v, and got %+v, want %q", name, r, got, words)
+				t.Errorf("gateway audit against %s for %v: got %+v, want %q", name, r, got, words)
 			}
 		}
 	}

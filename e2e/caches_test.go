@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// caches start a caching proxy in front of a gateway, and return its address.
+// caches holds functions that start a caching proxy in front of a gateway and return its address.
 var caches = map[string]func(t *testing.T, behind string) string{
 	"haproxy":                   func(t *testing.T, behind string) string { return startCachingHAProxy(t, behind, "off") },
 	"haproxy with process-vary": func(t *testing.T, behind string) string { return startCachingHAProxy(t, behind, "on") },
@@ -32,7 +32,7 @@ func startCachingHAProxy(t *testing.T, behind, processVary string) string {
 	)
 }
 
-func TestCaches_GiveACustomersResponseToNobodyElse(t *testing.T) {
+func TestCaches_DoNotShareResponsesBetweenCustomers(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	var served atomic.Int64
@@ -63,7 +63,7 @@ func TestCaches_GiveACustomersResponseToNobodyElse(t *testing.T) {
 				for _, project := range []uuid.UUID{uuid.New(), uuid.New()} {
 					got := visitor.Do(harness.Get(c.target).With(c.header, c.prefix+g.Client(t, project).Credential))
 					if !strings.HasSuffix(got.Body, project.String()) {
-						t.Errorf("%s with a key of %s in %s: got %q", c.target, project, c.header, got.Body)
+						t.Errorf("%s with project %s's key in %s: got %q, want that project's response", c.target, project, c.header, got.Body)
 					}
 				}
 

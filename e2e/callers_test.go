@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-func TestCallerLimit_FloodSparesOtherUsers(t *testing.T) {
+func TestCallerLimit_FloodDoesNotAffectOtherUsers(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
@@ -34,18 +34,18 @@ func TestCallerLimit_FloodSparesOtherUsers(t *testing.T) {
 		if sent[minute]++; sent[minute] > 5 {
 			r.Want(http.StatusTooManyRequests, "rate_limited")
 		} else if r.Status != http.StatusOK {
-			t.Fatalf("request %d of the minute: %v", sent[minute], r)
+			t.Fatalf("request %d of the minute: got %v, want 200", sent[minute], r)
 		}
 		if i%5 != 0 {
 			continue
 		}
 		if r := user(gateways[i%2], uuid.NewString()).Do(harness.Get("/orders")); r.Status != http.StatusOK {
-			t.Fatalf("another user: %v", r)
+			t.Fatalf("request from another user: got %v, want 200", r)
 		}
 	}
 }
 
-func TestCallerDay_IsSharedAndSparesOthers(t *testing.T) {
+func TestCallerDailyLimit_IsSharedAcrossGatewaysAndAffectsOnlyThatCaller(t *testing.T) {
 	t.Parallel()
 	harness.EachStoreURL(t, func(t *testing.T, url string) {
 		shared := harness.Settings{
@@ -62,7 +62,7 @@ func TestCallerDay_IsSharedAndSparesOthers(t *testing.T) {
 			return g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.Anon, Project: project}))
 		}
 
-		sent := map[int]int{} // by the end of the day
+		sent := map[int]int{} // by reset time (midnight)
 		for i := range 12 {
 			r := visitor(i).Do(harness.Get("/orders"))
 			midnight := r.Quota().Reset
@@ -70,7 +70,7 @@ func TestCallerDay_IsSharedAndSparesOthers(t *testing.T) {
 			if sent[midnight] > 5 {
 				r.Want(http.StatusTooManyRequests, "rate_limited").Mentions("all 5 requests for this day")
 			} else if r.Status != http.StatusOK || r.Quota().Remaining != 5-sent[midnight] || midnight%86400 != 0 {
-				t.Fatalf("request %d of the day: %v with %+v", sent[midnight], r, r.Quota())
+				t.Fatalf("request %d of the day: got %v with quota %+v, want 200, one less remaining, and a reset at midnight", sent[midnight], r, r.Quota())
 			}
 		}
 
@@ -80,7 +80,7 @@ func TestCallerDay_IsSharedAndSparesOthers(t *testing.T) {
 			"the service key": service.Do(harness.Get("/orders")),
 		} {
 			if r.Status != http.StatusOK {
-				t.Errorf("%s: %v", name, r)
+				t.Errorf("%s: got %v, want 200", name, r)
 			}
 		}
 		service.Acquire("key", uuid.New(), 60).Granted(http.StatusCreated)

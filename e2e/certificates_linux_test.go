@@ -26,7 +26,7 @@ import (
 )
 
 // servedSerial returns the serial number of the certificate that a gateway serves for domain, or "" if a client would
-// refuse it. It connects from an address that is no load balancer's.
+// reject it. It connects from an address that doesn't belong to a load balancer.
 func servedSerial(t *testing.T, g *harness.Gateway) string {
 	dialer := tls.Dialer{
 		NetDialer: &net.Dialer{Timeout: harness.MaxWait, LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 3, 1)}},
@@ -41,7 +41,7 @@ func servedSerial(t *testing.T, g *harness.Gateway) string {
 	return certtest.Serial(conn.(*tls.Conn).ConnectionState().PeerCertificates[0]) //nolint:errcheck // a tls.Dialer made it
 }
 
-// untilAllServe waits until the gateways serve one certificate, which isn't the old one, and returns its serial number.
+// untilAllServe waits until all the gateways serve the same certificate, other than old, and returns its serial number.
 func untilAllServe(t *testing.T, old string, gateways ...*harness.Gateway) (serial string) {
 	t.Helper()
 	testkit.Eventually(t, "all gateways serve the same new certificate", func() bool {
@@ -56,7 +56,7 @@ func untilAllServe(t *testing.T, old string, gateways ...*harness.Gateway) (seri
 	return serial
 }
 
-// forDomain makes the client ask for domain, and open a connection for each request.
+// forDomain configures the client to send domain as its TLS server name and to open a new connection for each request.
 func forDomain(c *harness.Client) *harness.Client {
 	transportOf(c).TLSClientConfig.ServerName = domain
 	transportOf(c).DisableKeepAlives = true
@@ -99,14 +99,14 @@ func TestCertificates_FailedOrderIsAProblemUntilAnyGatewaySucceeds(t *testing.T)
 	untilAllServe(t, "", first, second)
 	forDomain(first.Client(t, uuid.New())).Acquire("key", uuid.New(), 60).Granted(http.StatusCreated)
 	first.WantAdmin("/metrics", http.StatusOK, "gateway_certificate_not_after_timestamp_seconds ")
-	testkit.Eventually(t, "the problem ends", func() bool {
+	testkit.Eventually(t, "the problem clears", func() bool {
 		_, notices := first.AdminGet("/notices")
 		return !strings.Contains(notices, "certificate")
 	})
 	authority.wantIssued("for two gateways", 1)
 }
 
-func TestCertificates_RenewalBehindABalancerFailsNoRequest(t *testing.T) {
+func TestCertificates_RenewBehindBalancerWithoutFailedRequests(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	e := newTCPEdge(t)
@@ -121,7 +121,8 @@ func TestCertificates_RenewalBehindABalancerFailsNoRequest(t *testing.T) {
 
 	testkit.Eventually(t, "the balancer redirects", func() bool { return redirectOf(t, e.port80) == "308 https://"+domain+"/locks/key" })
 
-	// The first order may fail before the balancer has noticed the gateways. A reload then ends the pause after that failure.
+	// The first order may fail because the balancer hasn't detected the gateways yet. A reload skips the backoff after
+	// that failure.
 	for _, g := range e.gateways {
 		testkit.Eventually(t, "each gateway has a certificate", func() bool {
 			g.Signal(syscall.SIGHUP)
@@ -129,12 +130,12 @@ func TestCertificates_RenewalBehindABalancerFailsNoRequest(t *testing.T) {
 		})
 	}
 	first := untilAllServe(t, "", e.gateways...)
-	authority.wantIssued("after the start of two gateways", 1)
+	authority.wantIssued("after starting two gateways", 1)
 
 	stopWorker := holdAndCall(t, forDomain(e.front.Client(t, e.project)))
 	time.Sleep(20 * time.Second) // so that the next wait is long enough for the renewal
 	renewed := untilAllServe(t, first, e.gateways...)
-	time.Sleep(time.Second) // a few more requests of the worker
+	time.Sleep(time.Second) // let the worker send a few more requests
 	stopWorker()
 	authority.wantIssued("after one renewal", 2)
 
@@ -148,7 +149,7 @@ func TestCertificates_RenewalBehindABalancerFailsNoRequest(t *testing.T) {
 	}
 }
 
-// redirectOf returns the status and the location of a response to plain HTTP, or an error's text.
+// redirectOf sends a plain HTTP request and returns the response's status and Location, or the error text.
 func redirectOf(t *testing.T, address string) string {
 	request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+address+"/locks/key", nil) // the URL is valid
 	response, err := http.DefaultTransport.RoundTrip(request)
@@ -183,7 +184,7 @@ func TestCertificates_RenewBehindACDNThatSendsEverythingToHTTPS(t *testing.T) {
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "blocked_ips: [127.0.0.1]\nroutes: {/: {auth: required}}"),
 	})
 
-	// Pebble follows no redirect to another port, so the CDN forwards its requests.
+	// Pebble doesn't follow redirects to other ports, so the CDN proxies its requests instead.
 	var origin atomic.Pointer[url.URL]
 	origin.Store(&url.URL{Scheme: "http", Host: port80})
 	transport := &http.Transport{ForceAttemptHTTP2: true}
@@ -213,8 +214,8 @@ func TestCertificates_RenewBehindACDNThatSendsEverythingToHTTPS(t *testing.T) {
 	}
 }
 
-// TestCertificates_SwitchFromFilesFailsNoHandshake follows the recipe in docs/https.md.
-func TestCertificates_SwitchFromFilesFailsNoHandshake(t *testing.T) {
+// TestCertificates_SwitchFromFilesWithoutFailedHandshakes follows the recipe in docs/https.md.
+func TestCertificates_SwitchFromFilesWithoutFailedHandshakes(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	e := newTCPEdge(t)
@@ -233,7 +234,7 @@ func TestCertificates_SwitchFromFilesFailsNoHandshake(t *testing.T) {
 	e.startBalancer(harness.WriteFile(t, "haproxy.cfg", withoutServers+strings.Replace(server, "10.0.1.3:8080", redirects, 1)+"\n"))
 
 	worker := reconnectFrom(e.front.Client(t, e.project), "127.0.3.1")
-	transportOf(worker).TLSClientConfig.InsecureSkipVerify = true // the files are for another name than the new certificate
+	transportOf(worker).TLSClientConfig.InsecureSkipVerify = true // the certificate files and the new certificate have different names
 	stopWorker := holdAndCall(t, worker)
 
 	authority := startPebble(t, e.port80, 90*24*time.Hour)
@@ -242,7 +243,7 @@ func TestCertificates_SwitchFromFilesFailsNoHandshake(t *testing.T) {
 	testkit.Eventually(t, "the additional gateway has its certificate", func() bool { return hasLogged(additional, "INFO", "certificate loaded") })
 
 	for _, g := range e.gateways {
-		authority.use(g) // from its next start on
+		authority.use(g) // takes effect at the next start
 	}
 	e.restartWith(nil)
 	stopWorker()

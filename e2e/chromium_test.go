@@ -12,7 +12,7 @@ import (
 // chromium returns the browser that all tests share, because starting one takes seconds of CPU time.
 var chromium = sync.OnceValues(func() (context.Context, error) {
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.NoSandbox, // not every machine allows one, and all pages are ours
+		chromedp.NoSandbox, // some machines don't support the sandbox, and we load only our own pages
 		chromedp.DisableGPU,
 		// Otherwise each window renders parts of its own user interface as web pages.
 		chromedp.Flag("disable-features", "Translate,InitialWebUI,PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup"),

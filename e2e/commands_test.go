@@ -21,7 +21,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-func TestUsage(t *testing.T) {
+func TestCommandLine_PrintsUsageWithExpectedExitCode(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		args string
@@ -51,12 +51,12 @@ func TestStart_ReportsAllInvalidSettings(t *testing.T) {
 		r := harness.Call(t, wrong, "", command)
 		r.WantError(t, append(slices.Collect(maps.Keys(wrong)), policy+":2", policy+":4")...)
 		if strings.Contains(r.Stderr, "correct-horse-battery") || strings.Contains(r.Stderr, "too-short-but-secret") {
-			t.Errorf("%s shows a secret: %s", command, r.Stderr)
+			t.Errorf("gateway %s printed a secret: %s", command, r.Stderr)
 		}
 	}
 }
 
-func TestStart_FailsIfSomethingIsUnavailable(t *testing.T) {
+func TestStart_FailsIfAConfiguredResourceIsUnusable(t *testing.T) {
 	t.Parallel()
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -91,7 +91,7 @@ func TestCheck(t *testing.T) {
 	for _, store := range []string{harness.BoltURL(t), redistest.Start(t).URL()} {
 		s["GATEWAY_STORE"] = store
 		if r := harness.Call(t, s, "", "check"); r.Code != 0 || r.Stderr != "" || !strings.Contains(r.Stdout, store) {
-			t.Errorf("exit code %d, stdout %q, stderr %q; want no error, and the store", r.Code, r.Stdout, r.Stderr)
+			t.Errorf("gateway check: got exit code %d, stdout %q, stderr %q; want success and the store's URL", r.Code, r.Stdout, r.Stderr)
 		}
 	}
 	s["GATEWAY_STORE"] = harness.StartRedis(t).URL()
@@ -108,7 +108,7 @@ func createKey(t *testing.T, s harness.Settings, args ...string) string {
 	t.Helper()
 	r := harness.Call(t, s, "", append([]string{"key", "create"}, args...)...)
 	if r.Code != 0 || !strings.HasPrefix(r.Stderr, "Created ") || strings.Count(r.Stdout, "\n") != 1 {
-		t.Fatalf("key create %q: exit code %d, stdout %q, stderr %q", args, r.Code, r.Stdout, r.Stderr)
+		t.Fatalf("key create %q: exit code %d, stdout %q, stderr %q; want one new key", args, r.Code, r.Stdout, r.Stderr)
 	}
 	return strings.TrimSpace(r.Stdout)
 }
@@ -134,13 +134,13 @@ func TestKeyCommands(t *testing.T) {
 	} {
 		key := createKey(t, g.Settings, append(strings.Fields(c.args), "--project", project)...)
 		if r := g.ClientWith(t, key).Read("key"); r.Status != c.status {
-			t.Errorf("key with %s: %v, want %d", c.args, r, c.status)
+			t.Errorf("key created with %s: got %v, want %d", c.args, r, c.status)
 		}
 		inspectKey(t, g.Settings, key).WantFields(t, c.inspect)
 	}
 	foreign := createKey(t, harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret()}, "--project", project)
 	if got := inspectKey(t, g.Settings, foreign); got["valid"] != false || !strings.Contains(got.Text("reason"), "signature") {
-		t.Errorf("inspect of a foreign key: %v", got)
+		t.Errorf("inspecting a key signed with another secret: got %v, want an invalid signature", got)
 	}
 	harness.Call(t, g.Settings, "", "key", "create").WantError(t, "--project")
 	harness.Call(t, nil, "", "key", "create", "--project", project).WantError(t, "GATEWAY_JWT_SECRET")
@@ -151,7 +151,7 @@ func inspectKey(t *testing.T, s harness.Settings, key string, args ...string) (g
 	t.Helper()
 	r := harness.Call(t, s, key+"\n", append([]string{"key", "inspect"}, args...)...)
 	if err := json.Unmarshal([]byte(r.Stdout), &got); err != nil || (r.Code == 0) != (got["valid"] == true) {
-		t.Fatalf("key inspect: exit code %d, %v, stdout %q, stderr %q", r.Code, err, r.Stdout, r.Stderr)
+		t.Fatalf("key inspect: exit code %d, %v, stdout %q, stderr %q; want JSON, and exit code 0 only for a valid key", r.Code, err, r.Stdout, r.Stderr)
 	}
 	return got
 }
@@ -175,7 +175,7 @@ func TestDev(t *testing.T) {
 	script := strings.Replace(runDev(t, g, data), "sleep 30", "printenv LOCK_KEY", 1)
 	out, err := exec.CommandContext(t.Context(), "bash", "-c", script).CombinedOutput() //nolint:gosec // as a user would
 	if string(out) != "demo\n" {
-		t.Errorf("%s prints %s, %v", script, out, err)
+		t.Errorf("running %s: got %s, %v, want \"demo\"", script, out, err)
 	}
 
 	c := g.ClientWith(t, createKey(t, nil, "--data", data, "--project", uuid.NewString()))
@@ -189,12 +189,12 @@ func TestDev(t *testing.T) {
 
 	for _, name := range []string{"secret", "env"} {
 		if info, err := os.Stat(filepath.Join(data, name)); err != nil || info.Mode().Perm() != 0o600 {
-			t.Errorf("%s has the mode %v, %v", name, info.Mode(), err)
+			t.Errorf("file %s: got mode %v, %v, want 0600", name, info.Mode(), err)
 		}
 	}
 	secret := strings.TrimSpace(harness.ReadFile(t, filepath.Join(data, "secret")))
 	if out := g.Stdout.String() + g.Stderr.String(); strings.Contains(out, secret) || strings.Contains(out, "eyJ") {
-		t.Errorf("gateway dev shows a secret: %s", out)
+		t.Errorf("gateway dev printed a secret: %s", out)
 	}
 
 	g.Stop()
@@ -205,7 +205,7 @@ func TestDev(t *testing.T) {
 	}
 }
 
-func TestDev_KeyInTheConsoleDoesNotManageTheRegistry(t *testing.T) {
+func TestDev_KeyShownInConsoleCannotManageRegistry(t *testing.T) {
 	t.Parallel()
 	data := filepath.Join(t.TempDir(), "data")
 	g := harness.New(t, harness.Settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""})
@@ -220,14 +220,14 @@ func TestDev_KeyInTheConsoleDoesNotManageTheRegistry(t *testing.T) {
 	g.ClientWith(t, key.FindString(page)).Do(harness.Get("/registry/projects")).Want(http.StatusForbidden, "forbidden")
 }
 
-func TestDev_TwoGatewaysWithOtherStoresShareAFolder(t *testing.T) {
+func TestDev_GatewaysWithSeparateStoresCanShareDataDirectory(t *testing.T) {
 	t.Parallel()
 	data := filepath.Join(t.TempDir(), "data")
 	runDev(t, harness.New(t, harness.Settings{"GATEWAY_JWT_SECRET": ""}), data)
 
 	second := harness.New(t, harness.Settings{"GATEWAY_JWT_SECRET": ""})
 	runDev(t, second, data)
-	testkit.Eventually(t, "the second one says that it has no registry", func() bool {
+	testkit.Eventually(t, "the second gateway logs that it has no registry", func() bool {
 		return strings.Contains(second.Stderr.String(), "this one has no registry")
 	})
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-var pagesFolder = flag.String("pages", "", "`folder` in which TestConsole_IsAccessible saves a screenshot of each page")
+var consolePagesDir = flag.String("pages", "", "`directory` in which TestConsole_IsAccessible saves a screenshot of each page")
 
 const (
 	desktopWidth = 1280
@@ -38,7 +38,7 @@ func evaluate[T any](b browser, expression string) T {
 	return value
 }
 
-// press presses a key, and checks which element has the focus then.
+// press presses a key and checks which element has the focus afterward.
 func (b browser) press(key, wantFocus string) {
 	b.t.Helper()
 	b.do(chromedp.KeyEvent(key))
@@ -85,7 +85,7 @@ func TestConsole_LeavesSpaceBelowTheNoticesOnAPhone(t *testing.T) {
 	for i := range 6 {
 		failJob(t, c, fmt.Sprint("export-of-all-invoices-and-credit-notes-", i))
 	}
-	testkit.Eventually(t, "the overview has the jobs", func() bool {
+	testkit.Eventually(t, "the overview lists the failed jobs", func() bool {
 		_, page := g.AdminGet("/")
 		return strings.Count(page, "has failed") == 6
 	})
@@ -94,7 +94,7 @@ func TestConsole_LeavesSpaceBelowTheNoticesOnAPhone(t *testing.T) {
 	b.resize(phoneWidth, phoneHeight, "light")
 	b.open(g.AdminURL, "notes-0")
 	if bottom := evaluate[float64](b, "document.querySelector('.tiles li').getBoundingClientRect().bottom"); bottom > phoneHeight*3/4 {
-		t.Errorf("the first figures end %.0f pixels from the top", bottom)
+		t.Errorf("the first tile ends %.0f pixels from the top, want it in the top three quarters of the screen", bottom)
 	}
 
 	b.follow(".unfold")
@@ -112,7 +112,7 @@ func failJob(t *testing.T, c *harness.Client, name string) {
 	c.Do(harness.Release(name, token).With(fixture.JobHeader, failure).With(harness.HolderHeader, "cron-1")).Want(http.StatusNoContent, "")
 }
 
-// TestConsole_IsAccessible runs axe-core on every page, with a desktop's and a phone's width, in light and dark.
+// TestConsole_IsAccessible runs axe-core on every page, at desktop and phone widths, in light and dark mode.
 func TestConsole_IsAccessible(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
@@ -160,7 +160,7 @@ func TestConsole_IsAccessible(t *testing.T) {
 	}
 }
 
-// wantAccessible checks the page as it's shown now. axe-core has to be loaded.
+// wantAccessible checks the page as currently displayed. axe-core must already be loaded.
 func (b browser) wantAccessible(view string) {
 	b.t.Helper()
 	const findViolations = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) =>
@@ -172,13 +172,13 @@ func (b browser) wantAccessible(view string) {
 	if evaluate[bool](b, "document.documentElement.scrollWidth > innerWidth") {
 		b.t.Errorf("%s is wider than the screen", view)
 	}
-	if *pagesFolder != "" {
-		b.save(filepath.Join(*pagesFolder, view+".png"), chromedp.FullScreenshot(100))
+	if *consolePagesDir != "" {
+		b.save(filepath.Join(*consolePagesDir, view+".png"), chromedp.FullScreenshot(100))
 	}
 }
 
-// startTroubledGateway starts a gateway that has something to show on every page. It returns the URLs of the console
-// and of a project, and the id of a request.
+// startTroubledGateway starts a gateway that has something to show on every page. It returns the console's URL, the URL
+// of a project's page, and a request ID.
 func startTroubledGateway(t *testing.T) (adminURL, projectURL, requestID string) {
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
@@ -211,7 +211,7 @@ routes:
 	held := c.Do(harness.Acquire("nightly-report", uuid.New(), 3600).With(harness.HolderHeader, "cron-1 pid 4711 report.sh"))
 	refused := c.Do(harness.Acquire("nightly-report", uuid.New(), 60).With(harness.HolderHeader, "cron-2"))
 
-	testkit.Eventually(t, "the records have the requests", func() bool {
+	testkit.Eventually(t, "the requests appear in the history", func() bool {
 		_, events := g.AdminGet("/audit?project=billing")
 		return strings.Contains(events, refused.Header.Get(harness.RequestIDHeader))
 	})

@@ -20,9 +20,9 @@ func TestConsole_ShowsACriticalNoticeAsABannerAndInTheTitle(t *testing.T) {
 	b := openBrowser(t)
 	b.open(g.AdminURL)
 	b.waitFor("has failed")
-	isCalm := func() bool { return evaluate[string](b, "document.title") == "Overview – Gateway" }
-	if !isCalm() {
-		t.Errorf("with only a warning, the title is %q, want the usual one", evaluate[string](b, "document.title"))
+	hasDefaultTitle := func() bool { return evaluate[string](b, "document.title") == "Overview – Gateway" }
+	if !hasDefaultTitle() {
+		t.Errorf("with only a warning, the title is %q, want the default title", evaluate[string](b, "document.title"))
 	}
 
 	harness.Rewrite(t, policy, "unknown: field")
@@ -37,12 +37,12 @@ func TestConsole_ShowsACriticalNoticeAsABannerAndInTheTitle(t *testing.T) {
 		return red > 3 * Math.max(green, blue)
 	}).join()`)
 	if areRed != "true,false" {
-		t.Errorf("the critical notice and the warning are red: %s, want true,false", areRed)
+		t.Errorf("red background on the critical notice and on the warning: got %s, want true,false", areRed)
 	}
 	evaluate[any](b, harness.ReadFile(t, "testdata/express/node_modules/axe-core/axe.min.js"))
 	b.wantAccessible("with a banner")
 
-	// A hidden tab is refreshed rarely, so let its clock run faster.
+	// A hidden tab rarely refreshes, so speed up its clock.
 	evaluate[bool](b, `{
 		const now = performance.now.bind(performance)
 		performance.now = () => 100 * now()
@@ -50,5 +50,5 @@ func TestConsole_ShowsACriticalNoticeAsABannerAndInTheTitle(t *testing.T) {
 	}`)
 	harness.Rewrite(t, policy, "{}")
 	g.Signal(syscall.SIGHUP)
-	testkit.Eventually(t, "the hidden tab has the usual title again", isCalm)
+	testkit.Eventually(t, "the hidden tab has the default title again", hasDefaultTitle)
 }

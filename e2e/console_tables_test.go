@@ -11,14 +11,14 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestConsole_OrdinaryAuditRowsTakeTwoLines(t *testing.T) {
+func TestConsole_TypicalAuditRowsFitInTwoLines(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, nil)
 	c := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), KeyID: "key_" + uuid.NewString()}))
 	c.Do(harness.Acquire("nightly-report", uuid.New(), 60))
 	c.Do(harness.Acquire("nightly-report", uuid.New(), 60))
 	c.Do(harness.Get("/locks/reports/daily"))
-	testkit.Eventually(t, "the page has the last request", func() bool {
+	testkit.Eventually(t, "the page shows the last request", func() bool {
 		_, page := g.AdminGet("/requests")
 		return strings.Contains(page, "/locks/reports/daily")
 	})

@@ -17,14 +17,14 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// browser is a tab of a Chromium.
+// browser is a Chromium tab.
 type browser struct {
 	t        *testing.T
 	ctx      context.Context
 	closeTab func()
 }
 
-// openTab opens a tab until the test ends. It shares no cookies, passwords or cache with other tabs.
+// openTab opens a tab that is closed when the test ends. It shares no cookies, passwords or cache with other tabs.
 func openTab(t *testing.T) browser {
 	t.Helper()
 	shared, err := chromium()
@@ -36,11 +36,11 @@ func openTab(t *testing.T) browser {
 	ctx, closeTab := chromedp.NewContext(limited, chromedp.WithNewBrowserContext())
 	t.Cleanup(closeTab)
 	b := browser{t, ctx, closeTab}
-	b.do(chromedp.Navigate("about:blank")) // starts it
+	b.do(chromedp.Navigate("about:blank")) // creates the tab
 	return b
 }
 
-// openBrowser is like openTab, and fails the test if the browser's console says anything.
+// openBrowser is like openTab, but fails the test if anything is logged to the browser's console.
 func openBrowser(t *testing.T) browser {
 	t.Helper()
 	b := openTab(t)
@@ -51,7 +51,7 @@ func openBrowser(t *testing.T) browser {
 			if err != nil {
 				return // the tab is closed
 			}
-			t.Errorf("the browser's console has %v (%s)", m, m.URL)
+			t.Errorf("unexpected message in the browser's console: %v (%s)", m, m.URL)
 		}
 	}()
 	t.Cleanup(func() {
@@ -68,7 +68,7 @@ func (b browser) do(steps ...chromedp.Action[chromedp.Void]) {
 	}
 }
 
-// open opens a page and checks that its main part has these texts.
+// open opens a page and checks that its main element contains the given texts.
 func (b browser) open(url string, texts ...string) {
 	b.t.Helper()
 	b.do(chromedp.Navigate(url))
@@ -88,7 +88,7 @@ func (b browser) wantText(texts ...string) {
 	}
 }
 
-// follow clicks on a link. A page that refreshes itself can't replace the link in between.
+// follow finds and clicks a link in one step, so that an automatic refresh can't replace the link in between.
 func (b browser) follow(link string) {
 	b.t.Helper()
 	if _, err := chromedp.Run(b.ctx, chromedp.Evaluate[any]("document.querySelector('"+link+"').click()")); err != nil {
@@ -96,7 +96,7 @@ func (b browser) follow(link string) {
 	}
 }
 
-// disableScripts turns off the JavaScript of all pages that are opened next.
+// disableScripts turns off JavaScript for all pages opened from now on.
 func (b browser) disableScripts() {
 	b.do(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
 		_, err := chromedp.Call(ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
@@ -104,7 +104,7 @@ func (b browser) disableScripts() {
 	}))
 }
 
-// waitForLock waits until the main part of the page has a text.
+// waitFor waits until the page's main element contains text.
 func (b browser) waitFor(text string) {
 	b.t.Helper()
 	if _, err := chromedp.Run(b.ctx, chromedp.Poll[bool](`document.querySelector('main').innerText.includes('`+text+`')`)); err != nil {
@@ -112,7 +112,7 @@ func (b browser) waitFor(text string) {
 	}
 }
 
-// wantStale runs a script, refreshes the page, and checks whether it says that it's out of date.
+// wantStale runs a script, refreshes the page, and checks whether the page shows its out-of-date warning.
 func (b browser) wantStale(want bool, script string) {
 	b.t.Helper()
 	_, err := chromedp.Run(b.ctx, chromedp.Evaluate[any](fmt.Sprintf("%s stale.hidden = %t; refresh(); true", script, want)))
@@ -135,7 +135,7 @@ func TestConsole_ShowsAndFreesLock(t *testing.T) {
 	const holder = `<img src=x onerror=alert(1)> <b>cron-1</b>`
 	l := c.Do(harness.Acquire("nightly-report", uuid.New(), 3600).With(harness.HolderHeader, holder))
 	if l.Status != http.StatusCreated {
-		t.Fatal(l)
+		t.Fatalf("acquire: got %v, want 201", l)
 	}
 	b.waitFor("nightly-report") // the page refreshes itself
 	b.wantText(holder)
@@ -144,7 +144,7 @@ func TestConsole_ShowsAndFreesLock(t *testing.T) {
 	b.do(chromedp.WaitVisible(`.timeline`))
 	b.wantText("Held by "+holder, "key_operator")
 	b.wantStale(false, "")
-	b.wantStale(true, "document.body.dataset.url = '/healthz';") // not a page, like a proxy's error
+	b.wantStale(true, "document.body.dataset.url = '/healthz';") // returns something other than a console page, as a failing proxy would
 	b.disableScripts()
 	b.do(
 		chromedp.Reload(),
@@ -155,18 +155,18 @@ func TestConsole_ShowsAndFreesLock(t *testing.T) {
 	)
 	b.wantText("The lease was freed by key_operator", "This lock is free", "freed by an operator")
 	if r := c.Read("nightly-report"); r.Body != `{"held":false}` {
-		t.Errorf("after freeing: %s", r.Body)
+		t.Errorf("read after freeing the lock: got %s, want it free", r.Body)
 	}
 	b.open(g.AdminURL+"/projects/"+project.String(), "of 600 lock requests", "key_operator")
 	b.open(g.AdminURL+"/requests/"+l.Header.Get(harness.RequestIDHeader), "acquire", holder)
 }
 
-// devConsole returns the URL of the console that gateway dev has printed.
+// devConsole returns the console URL that gateway dev printed.
 func devConsole(g *harness.Gateway) string {
 	return regexp.MustCompile(`Console +(http://[\d.:]+)`).FindStringSubmatch(g.Stdout.String())[1]
 }
 
-func TestConsole_ShowsHowToStart(t *testing.T) {
+func TestConsole_ShowsQuickStart(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
 	g := harness.New(t, harness.Settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""})

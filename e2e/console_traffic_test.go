@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// TestConsole_ShowsTraffic uses the page with only a keyboard, and without JavaScript.
+// TestConsole_ShowsTraffic navigates the traffic page using only the keyboard, with JavaScript disabled.
 func TestConsole_ShowsTraffic(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -64,7 +64,8 @@ func TestConsole_ShowsTraffic(t *testing.T) {
 	b.wantText(last, agent, "overhead", api.Listener.Addr().String())
 }
 
-// madeUpWithStreams has fewer endpoints, so that both tables fit on a screen. The responses of the last two are streams.
+// madeUpWithStreams is a shorter list of endpoints, so that both tables fit on the screen. The last two respond with
+// streams.
 var madeUpWithStreams = append(fixture.MadeUpEndpoints[:5:5],
 	fixture.MadeUpEndpoint{Request: "POST /v2/chat/stream", Weight: 4, Millis: 16},
 	fixture.MadeUpEndpoint{Request: "GET /v2/logs/stream", Weight: 2, Millis: 6})

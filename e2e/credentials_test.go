@@ -18,7 +18,7 @@ import (
 
 func encode(data []byte) string { return base64.RawURLEncoding.EncodeToString(data) }
 
-// sign signs claims for a service-role key, with key id "e2e".
+// sign returns a signed service-role token with the key ID "e2e".
 func sign(t testing.TB, method jwt.SigningMethod, key any, project uuid.UUID) string {
 	t.Helper()
 	token := jwt.NewWithClaims(method, jwt.MapClaims{"role": "service_role", "project_id": project})
@@ -84,7 +84,7 @@ func checkCredentials(t *testing.T, start harness.Starter) {
 			case http.StatusUnauthorized:
 				r.Want(c.status, "unauthorized").Mentions(c.mentions).Uncounted()
 				if got := r.Header.Get("WWW-Authenticate"); got != "Bearer" {
-					t.Errorf("WWW-Authenticate is %q", got)
+					t.Errorf("WWW-Authenticate is %q, want Bearer", got)
 				}
 			}
 		})

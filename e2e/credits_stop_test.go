@@ -16,9 +16,9 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// This file has the part of the judge for bills in which the gateway stops while many streams are open.
+// This file holds the billing checker's scenarios in which the gateway shuts down while many streams are open.
 
-const streamsAtTheStop = 500
+const streamsOpenAtStop = 500
 
 const stopPolicy = `
 default: {credits_per_day: 10000000} # small enough for Redis to count it
@@ -27,7 +27,8 @@ routes:
   /download: {auth: required, cost: 700}
 `
 
-// cutOffStream is what the API has sent of a response when the gateway stops, and what the manual says that costs.
+// cutOffStream is the partial response that the API has sent when the gateway stops, and its cost according to the
+// manual.
 type cutOffStream struct {
 	path, sent  string
 	credits     int64
@@ -42,15 +43,16 @@ var cutOffStreams = []cutOffStream{
 	{"/download", "the first bytes", 700, false},
 }
 
-func judgeStop(t *testing.T) { judgeStopWith(t, harness.Settings{}, func() {}) }
+func checkBillsAfterStop(t *testing.T) { checkBillsAfterStopWith(t, harness.Settings{}, func() {}) }
 
-func judgeStopWithAFrozenRateLimitStore(t *testing.T) {
+func checkBillsAfterStopWithFrozenRateLimitStore(t *testing.T) {
 	redis := harness.StartRedis(t)
-	judgeStopWith(t, harness.Settings{"GATEWAY_RATE_LIMIT_STORE": redis.URL()}, func() { redis.Signal(t, syscall.SIGSTOP) })
+	checkBillsAfterStopWith(t, harness.Settings{"GATEWAY_RATE_LIMIT_STORE": redis.URL()}, func() { redis.Signal(t, syscall.SIGSTOP) })
 }
 
-// judgeStopWith checks that each stream has its bill and its end event, and that the usage has all of them, without a gap.
-func judgeStopWith(t *testing.T, s harness.Settings, beforeStop func()) {
+// checkBillsAfterStopWith checks that every stream is billed and gets an end event, and that usage includes them all
+// with no gap.
+func checkBillsAfterStopWith(t *testing.T, s harness.Settings, beforeStop func()) {
 	api := httptest.NewServer(http.HandlerFunc(serveCutOffStream))
 	t.Cleanup(api.Close)
 
@@ -64,7 +66,7 @@ func judgeStopWith(t *testing.T, s harness.Settings, beforeStop func()) {
 	c := g.Client(t, project)
 	open := map[string]cutOffStream{} // by request id
 	var tally int64
-	for i := range streamsAtTheStop {
+	for i := range streamsOpenAtStop {
 		kind := i % len(cutOffStreams)
 		open[beginCutOffStream(t, c, kind)] = cutOffStreams[kind]
 		tally += cutOffStreams[kind].credits
@@ -72,7 +74,7 @@ func judgeStopWith(t *testing.T, s harness.Settings, beforeStop func()) {
 
 	beforeStop()
 	g.Stop()
-	judgeCutOffEvents(t, g.Stdout.Lines(), open)
+	checkCutOffEvents(t, g.Stdout.Lines(), open)
 
 	delete(g.Settings, "GATEWAY_RATE_LIMIT_STORE")
 	g.Run()
@@ -85,11 +87,12 @@ func serveCutOffStream(w http.ResponseWriter, r *http.Request) {
 	kind, _ := strconv.Atoi(r.Header.Get("Kind"))
 	w.Header().Set("Content-Type", "text/event-stream")
 	fmt.Fprint(w, cutOffStreams[kind].sent)
-	_ = http.NewResponseController(w).Flush() // the client reports a failure
+	_ = http.NewResponseController(w).Flush() // if this fails, the client reports it
 	<-r.Context().Done()
 }
 
-// beginCutOffStream waits until the client has all that the API sends, and returns the request's id.
+// beginCutOffStream opens a stream, waits until the client has received everything the API sends, and returns the
+// request ID.
 func beginCutOffStream(t *testing.T, c *harness.Client, kind int) string {
 	stream := cutOffStreams[kind]
 	out, err := c.HTTPRequest(harness.Request{Method: http.MethodPost, Path: stream.path}.With("Kind", strconv.Itoa(kind)))
@@ -103,12 +106,12 @@ func beginCutOffStream(t *testing.T, c *harness.Client, kind int) string {
 	t.Cleanup(func() { _ = in.Body.Close() })
 
 	if _, err := io.CopyN(io.Discard, in.Body, int64(len(stream.sent))); err != nil || in.StatusCode != http.StatusOK {
-		t.Fatalf("a stream began with the status %d and the error %v, want 200", in.StatusCode, err)
+		t.Fatalf("opening a stream: got status %d and error %v, want 200", in.StatusCode, err)
 	}
 	return in.Header.Get(harness.RequestIDHeader)
 }
 
-func judgeCutOffEvents(t *testing.T, lines []string, open map[string]cutOffStream) {
+func checkCutOffEvents(t *testing.T, lines []string, open map[string]cutOffStream) {
 	type summary struct {
 		credits     int64
 		isEstimated bool

@@ -17,25 +17,26 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/relay"
 )
 
-func TestCredits_GatewayIsReadyOnlyWithTheBalances(t *testing.T) {
+func TestCredits_ReadinessWaitsForBalancesToLoad(t *testing.T) {
 	t.Parallel()
 	redis, project := harness.StartRedis(t), uuid.New()
 	s := fixture.Selling(t, fixture.StartStaticAPI(t, http.StatusOK, "a page"), "")
 	s["GATEWAY_STORE"] = redis.URL()
-	s["GATEWAY_STORE_TIMEOUT"] = "30s" // the longest wait for the balances
+	s["GATEWAY_STORE_TIMEOUT"] = "30s" // also limits how long readiness waits for the balances
 	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", "default: {credits_per_month: 5}\nroutes: {/: {cost: 5}}")
 	g := harness.Start(t, s)
 	g.Client(t, project).Do(harness.Get("/page"))
 	g.Stop()
 
-	// The slow store keeps the gateway from reading the balances before the test's request, unless readiness waits.
+	// The store is slow, so the test's request would arrive before the balances are loaded unless readiness waits for
+	// them.
 	g.Settings["GATEWAY_AUDIT_HISTORY"] = "redis://" + relay.Distant(t, redis.Addr, 200*time.Millisecond)
 	g.Run()
 	g.UntilAdmin(t, "/readyz/forwarding", "")
 	g.Client(t, project).Do(harness.Get("/page")).Want(http.StatusTooManyRequests, "rate_limited")
 }
 
-func TestCredits_HangingRouteIsFreeAndNoticed(t *testing.T) {
+func TestCredits_HangingRouteIsReportedAndNotBilled(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	var hanging atomic.Int64
@@ -53,7 +54,7 @@ func TestCredits_HangingRouteIsFreeAndNoticed(t *testing.T) {
 	const capacity = 4
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_CAPACITY": fmt.Sprint(capacity), "GATEWAY_PROXY_AUTH": "required",
-		"GATEWAY_UPSTREAM_TIMEOUT": "10m", // so status can only know of the clients that have left
+		"GATEWAY_UPSTREAM_TIMEOUT": "10m", // so only client disconnects, not timeouts, can reveal the problem
 		"GATEWAY_POLICY_FILE":      harness.WriteFile(t, "policy.yaml", "routes: {/: {cost: 0}, /scrape: {cost: 5}}"),
 	})
 	projects := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
@@ -64,10 +65,10 @@ func TestCredits_HangingRouteIsFreeAndNoticed(t *testing.T) {
 			impatient := g.Client(t, project)
 			impatient.HTTP.Timeout = 500 * time.Millisecond
 			if got, err := impatient.Send(harness.Request{Method: http.MethodPost, Path: "/scrape"}); err == nil {
-				t.Fatalf("the hanging route has responded: %v", got)
+				t.Fatalf("the hanging route responded with %v, want a client timeout", got)
 			}
 			if got := g.Client(t, project).Do(harness.Get("/other")); got.Status != http.StatusOK {
-				t.Fatalf("another route, while %d requests hang: %v", hanging.Load(), got)
+				t.Fatalf("request to another route while %d requests hang: got %v, want 200", hanging.Load(), got)
 			}
 		}
 
@@ -83,6 +84,6 @@ func TestCredits_HangingRouteIsFreeAndNoticed(t *testing.T) {
 	g.Stop()
 	g.Run()
 	if credits, _ := fixture.CreditsBilled(t, g); len(credits) > 0 {
-		t.Errorf("the bill has the credits %v, want none", credits)
+		t.Errorf("the bill has credits %v, want none", credits)
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestCustomers_RemovalEndsEverythingAtBothGateways(t *testing.T) {
+func TestCustomers_RemovalEndsAllAccessOnBothGateways(t *testing.T) {
 	t.Parallel()
 	customer, other := uuid.New(), uuid.New()
 	remaining := "unlisted_projects: deny\nprojects:\n  " + other.String() + ": {}\n"
@@ -38,7 +38,7 @@ func TestCustomers_RemovalEndsEverythingAtBothGateways(t *testing.T) {
 	harness.Rewrite(t, policy, remaining)
 
 	if got, err := io.ReadAll(socket); err != nil || !strings.HasSuffix(string(got), "project no longer listed") {
-		t.Errorf("the WebSocket ends with %q, %v", got, err)
+		t.Errorf("the WebSocket ended with %q, %v, want the reason \"project no longer listed\"", got, err)
 	}
 	(<-waiter).Want(http.StatusForbidden, "forbidden").Mentions("isn't listed")
 
@@ -52,7 +52,7 @@ func TestCustomers_RemovalEndsEverythingAtBothGateways(t *testing.T) {
 			c.Read("report").Want(http.StatusForbidden, "forbidden")
 			line := c.Do(harness.Get("/orders")).Want(http.StatusForbidden, "forbidden").AuditLine(t)
 			if !strings.Contains(line.Text("reason"), "isn't listed") {
-				t.Errorf("audited as %v", line)
+				t.Errorf("got audit line %v, want a reason that says the project isn't listed", line)
 			}
 		}
 		g.Client(t, other).Read("report").Free()
@@ -60,13 +60,14 @@ func TestCustomers_RemovalEndsEverythingAtBothGateways(t *testing.T) {
 	}
 
 	// Only the WebSocket was admitted to the API.
-	testkit.Eventually(t, "no refusal is usage", func() bool {
+	testkit.Eventually(t, "usage counts none of the refused requests", func() bool {
 		_, rows := first.AdminGet("/usage?project=" + customer.String())
 		return strings.Contains(rows, `"requests":1,"failed":0,"limited":0`)
 	})
 }
 
-// wantOverdue waits until the gateway lists one job, and the metric for the alert says whether it's overdue.
+// wantOverdue waits until the gateway lists exactly one job, and both the list and the alert's metric report its
+// overdue state as want.
 func wantOverdue(t *testing.T, g *harness.Gateway, want bool) {
 	t.Helper()
 	alerting := regexp.MustCompile(`gateway_job_overdue{.*} 1`)
@@ -77,7 +78,7 @@ func wantOverdue(t *testing.T, g *harness.Gateway, want bool) {
 	})
 }
 
-// openWebSocket returns what arrives after the handshake.
+// openWebSocket opens a WebSocket and returns a reader for the data that follows the handshake.
 func openWebSocket(t *testing.T, g *harness.Gateway, credential string) *bufio.Reader {
 	t.Helper()
 	conn := harness.Connect(t, g)
@@ -87,17 +88,18 @@ func openWebSocket(t *testing.T, g *harness.Gateway, credential string) *bufio.R
 
 	in := bufio.NewReader(conn)
 	if r, err := http.ReadResponse(in, nil); err != nil || r.StatusCode != http.StatusSwitchingProtocols {
-		t.Fatalf("got %v, %v", r, err)
+		t.Fatalf("WebSocket handshake: got %v, %v, want 101", r, err)
 	}
 	return in
 }
 
-// startWaiting returns once the client waits for a lock that is held. The channel gets the response.
+// startWaiting sends an acquire for a held lock and returns once the client is waiting. The channel receives the
+// response.
 func startWaiting(t *testing.T, c *harness.Client, key string) <-chan harness.Response {
 	t.Helper()
 	ended := make(chan harness.Response, 1)
 	go func() {
-		r, _ := c.Send(harness.Acquire(key, uuid.New(), 60).With("Prefer", "wait=55")) // an error leaves the status 0
+		r, _ := c.Send(harness.Acquire(key, uuid.New(), 60).With("Prefer", "wait=55")) // on error, the status is 0
 		ended <- r
 	}()
 

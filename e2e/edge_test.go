@@ -33,9 +33,9 @@ func flood(t *testing.T, from net.IP, address, text string) {
 	}
 }
 
-// TestConnections_OneClientCantTakeAllPlaces opens more connections than there are places, on both
-// listeners. Others must still get through, and so must health checks.
-func TestConnections_OneClientCantTakeAllPlaces(t *testing.T) {
+// One client opens more connections than the gateway has capacity for, on both listeners. Other clients and health
+// checks must still get through.
+func TestConnections_OneClientCannotExhaustCapacity(t *testing.T) {
 	t.Parallel()
 	attacker := net.IPv4(127, 0, 0, 2)
 	for name, text := range map[string]string{
@@ -55,7 +55,7 @@ func TestConnections_OneClientCantTakeAllPlaces(t *testing.T) {
 			for range 3 {
 				r := g.Client(t, uuid.New()).Read("key")
 				r.Free()
-				r.AuditLine(t) // on a busy machine, the short shutdown could end before it is written
+				r.AuditLine(t) // on a busy machine, the short shutdown could end before the audit line is written
 
 				http.DefaultClient.CloseIdleConnections()
 				g.WantAdmin("/readyz", http.StatusOK, "")
@@ -64,16 +64,16 @@ func TestConnections_OneClientCantTakeAllPlaces(t *testing.T) {
 	}
 }
 
-// TestShutdown_ClosesManyConnectionsAtOnce stops a gateway while clients keep connections open whose
-// last response was an error to a request with a body.
-func TestShutdown_ClosesManyConnectionsAtOnce(t *testing.T) {
+// This test stops a gateway while clients hold connections open. The last request on each connection had a body and got
+// an error response.
+func TestShutdown_ClosesManyConnectionsConcurrently(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{"GATEWAY_SHUTDOWN_TIMEOUT": "10m"})
 	for range 20 {
 		conn := harness.Connect(t, g)
 		fmt.Fprint(conn, "POST /locks/key/lease HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}")
 		if r, _, err := harness.ReadResponse(bufio.NewReader(conn), false); err != nil || r.StatusCode != http.StatusUnauthorized {
-			t.Fatalf("got %v, %v", r, err)
+			t.Fatalf("acquire without a credential: got %v, %v, want 401", r, err)
 		}
 	}
 	g.Signal(syscall.SIGTERM)
@@ -85,7 +85,7 @@ func TestShutdown_ServesDuringTheDelay(t *testing.T) {
 	g := harness.Start(t, harness.Settings{"GATEWAY_SHUTDOWN_DELAY": "10m"})
 	kept := g.Client(t, uuid.New())
 	if r := kept.Read("key"); r.Header.Get("Connection") != "" {
-		t.Errorf("closes connections before the shutdown: %v", r.Header)
+		t.Errorf("before the shutdown: got headers %v, want no Connection header", r.Header)
 	}
 	g.Signal(syscall.SIGTERM)
 	testkit.Eventually(t, "the gateway isn't ready", func() bool {
@@ -103,14 +103,14 @@ func TestShutdown_ServesDuringTheDelay(t *testing.T) {
 		}
 		_ = r.Body.Close()
 		if r.StatusCode != http.StatusOK || !r.Close {
-			t.Errorf("status %d, Connection: close %v", r.StatusCode, r.Close)
+			t.Errorf("read during the shutdown delay: got status %d, Connection: close = %v; want 200 and true", r.StatusCode, r.Close)
 		}
 	}
 	g.Kill()
 }
 
-// TestReadinessProbe_IgnoresTheStore checks the path that Kubernetes is told to check: if it failed with
-// the store, no gateway would be left in service.
+// TestReadinessProbe_IgnoresTheStore checks the probe path in the Kubernetes manifest. If the probe failed whenever the
+// store did, no gateway would be left in service.
 func TestReadinessProbe_IgnoresTheStore(t *testing.T) {
 	t.Parallel()
 	probe := regexp.MustCompile(`readinessProbe:\s+httpGet: \{path: ([^,]+),`).FindStringSubmatch(harness.ReadFile(t, "../deploy/kubernetes/gateway.yaml"))

@@ -16,7 +16,7 @@ import (
 // fencingRecipe is the SQL in the manual's section on fencing tokens.
 type fencingRecipe struct{ alter, read, write, timeout string }
 
-func manualsFencingRecipe(t *testing.T) fencingRecipe {
+func readFencingRecipe(t *testing.T) fencingRecipe {
 	t.Helper()
 	blocks := fixture.CodeBlocks(t, "../docs/locks.md", "sql")
 	if len(blocks) != 4 {
@@ -37,7 +37,7 @@ func (d *depositor) fill(sql string) string {
 	return strings.NewReplacer("$id", "1", "$token", fmt.Sprint(d.token), "$balance", fmt.Sprint(d.balance+10)).Replace(sql)
 }
 
-// run runs a statement, remembers the balance that it returns, and reports whether it has matched the row.
+// run executes a statement, stores the balance that it returns, and reports whether it matched the row.
 func (d *depositor) run(sql string) bool {
 	sql = d.fill(sql)
 	rows, _ := d.conn.Query(d.t.Context(), sql) // the rows report the error
@@ -50,7 +50,7 @@ func (d *depositor) run(sql string) bool {
 
 func TestFencingRecipe_LosesNoUpdate(t *testing.T) {
 	t.Parallel()
-	recipe := manualsFencingRecipe(t)
+	recipe := readFencingRecipe(t)
 	db := pgtest.Start(t)
 	db.Exec(t, "CREATE TABLE account (id int PRIMARY KEY, balance int); INSERT INTO account VALUES (1, 100);"+recipe.alter)
 
@@ -59,7 +59,7 @@ func TestFencingRecipe_LosesNoUpdate(t *testing.T) {
 		return &depositor{t: t, conn: db.Connect(t), token: 1}, &depositor{t: t, conn: db.Connect(t), token: 2}
 	}
 
-	t.Run("a frozen worker wakes between the next one's read and write", func(t *testing.T) {
+	t.Run("a frozen worker resumes between the next holder's read and write", func(t *testing.T) {
 		first, second := setUp(t)
 		first.run(recipe.read)
 		second.run(recipe.read)
@@ -78,7 +78,7 @@ func TestFencingRecipe_LosesNoUpdate(t *testing.T) {
 
 		hasRead := make(chan bool, 1)
 		go func() { hasRead <- second.run(recipe.read) }()
-		testkit.Eventually(t, "the second worker has read, or waits for the row", func() bool {
+		testkit.Eventually(t, "the second worker has read the row or is blocked on it", func() bool {
 			return len(hasRead) > 0 || first.run("SELECT 0 FROM pg_locks WHERE NOT granted")
 		})
 
@@ -90,7 +90,7 @@ func TestFencingRecipe_LosesNoUpdate(t *testing.T) {
 	t.Run("a worker freezes inside its transaction", func(t *testing.T) {
 		first, second := setUp(t)
 
-		// All in one message, so that a busy machine can't make the short timeout end the transaction early.
+		// Send everything in one message so that the short timeout can't end the transaction early on a busy machine.
 		timeout := strings.Replace(recipe.timeout, "30s", "200ms", 1)
 		if _, err := first.conn.Exec(t.Context(), first.fill("BEGIN;"+timeout+recipe.read+recipe.write)); err != nil {
 			t.Fatal(err)
@@ -100,22 +100,22 @@ func TestFencingRecipe_LosesNoUpdate(t *testing.T) {
 		second.run(recipe.read)
 		second.wantWrite(recipe, 110)
 		if _, err := first.conn.Exec(t.Context(), "COMMIT"); err == nil {
-			t.Error("the frozen worker has committed when it woke, want its session ended")
+			t.Error("the frozen worker committed after resuming, want its session terminated")
 		}
 	})
 }
 
-// wantWrite writes, and checks the balance with a second read of the same lease.
+// wantWrite writes, then checks the balance by reading it again with the same fencing token.
 func (d *depositor) wantWrite(recipe fencingRecipe, want int) {
 	d.t.Helper()
 	if accepted := d.run(recipe.write) && d.run(recipe.read); !accepted || d.balance != want {
-		d.t.Errorf("worker %d wrote and read: accepted is %v, and the balance %d; want true and %d", d.token, accepted, d.balance, want)
+		d.t.Errorf("worker %d wrote and read: got accepted = %v and balance %d, want true and %d", d.token, accepted, d.balance, want)
 	}
 }
 
 func TestFencingRecipe_CopiesMatchTheManual(t *testing.T) {
 	t.Parallel()
-	recipe := manualsFencingRecipe(t)
+	recipe := readFencingRecipe(t)
 	for _, file := range []string{"../clients/go/doc.go", "../clients/js/README.md"} {
 		if text := harness.ReadFile(t, file); !strings.Contains(text, recipe.read) || !strings.Contains(text, recipe.write) {
 			t.Errorf("%s lacks the manual's %q or %q", file, recipe.read, recipe.write)

@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-func TestHistory_OutlivesAnOutageAndAllGateways(t *testing.T) {
+func TestHistory_SurvivesStoreOutageAndGatewayReplacement(t *testing.T) {
 	t.Parallel()
 	redis := redistest.Start(t)
 	shared := harness.Settings{
@@ -60,13 +60,13 @@ func TestHistory_OutlivesAnOutageAndAllGateways(t *testing.T) {
 	g, b := harness.Start(t, shared), openBrowser(t)
 	for id, status := range statuses {
 		if r := harness.Call(t, nil, "", "audit", id, "--json", "--admin", g.AdminURL); !strings.Contains(r.Stdout, fmt.Sprintf(`"status":%d`, status)) {
-			t.Errorf("request %s had status %d: %+v", id, status, r)
+			t.Errorf("gateway audit %s: want status %d, got %+v", id, status, r)
 		}
 		b.open(g.AdminURL+"/?q="+id, strconv.Itoa(status), "Gateway")
 	}
 	r := harness.Call(t, nil, "", "audit", retried, "--admin", g.AdminURL)
 	if !regexp.MustCompile(`^ARRIVED.*\n(.* 503 .*\n){3,}.* 201 .*importer-7\)\n$`).MatchString(r.Stdout) {
-		t.Errorf("attempts: %+v", r)
+		t.Errorf("gateway audit for the retried request: got %+v, want at least three 503s and then a 201", r)
 	}
 	b.open(g.AdminURL, "importer-7")
 	b.open(g.AdminURL+"/projects/"+project.String()+"/locks/report", "cron-1", ", released")
@@ -76,7 +76,7 @@ func TestHistory_OutlivesAnOutageAndAllGateways(t *testing.T) {
 	b.wantText("shows the history up to", "importer-7")
 }
 
-func TestHistory_FrozenServerCostsNoLock(t *testing.T) {
+func TestHistory_FrozenServerDoesNotAffectLocks(t *testing.T) {
 	t.Parallel()
 	redis, login := harness.StartRedis(t), harness.Settings{"GATEWAY_ADMIN_PASSWORD_FILE": harness.WriteFile(t, "password", "p@ss:word/1\r\n")}
 	redis.Signal(t, syscall.SIGSTOP)
@@ -110,7 +110,7 @@ func TestAudit_ForwardedRequests(t *testing.T) {
 
 	id := uuid.NewString()
 	if _, err := user.Send(harness.Get("/cut").With(harness.RequestIDHeader, id)); err == nil {
-		t.Error("the response is complete")
+		t.Error("GET /cut: got a complete response, want a truncated one")
 	}
 	g.WantAdmin("/audit?request_id="+id, http.StatusOK, `"status":200,"code":"response_incomplete"`)
 }

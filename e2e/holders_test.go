@@ -22,19 +22,19 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// In a trial, holders behave like the official clients: they renew when a third of the TTL has passed,
-// and abort their work after the first error, whatever it is.
+// In these tests, holders behave like the official clients: they renew when a third of the TTL has passed, and abort
+// their work on the first error of any kind.
 const (
 	holders      = 60
 	holderTTL    = 30 // seconds
 	renewalPause = holderTTL * time.Second / 3
 )
 
-// maxOutage is a bit less than the gateway lets renewals wait for the store.
+// maxOutage is slightly shorter than the time the gateway lets a renewal wait for the store.
 const maxOutage = 8 * time.Second
 
-// wantNoHolderLost lets all holders acquire a lock, then runs fault while they renew. They renew once
-// more after it, and release.
+// wantNoHolderLost has every holder acquire a lock, then runs fault while they renew. Afterward, each holder renews
+// once more and releases its lock. Any failed request fails the test.
 func wantNoHolderLost(t *testing.T, c *harness.Client, fault func()) {
 	t.Helper()
 	for _, l := range holdersLost(t, c, fault) {
@@ -42,8 +42,9 @@ func wantNoHolderLost(t *testing.T, c *harness.Client, fault func()) {
 	}
 }
 
-// wantOutageSurvived is wantNoHolderLost for an outage that returns as soon as the store is back. On a
-// busy machine, that can take longer than renewals wait. A gateway that's slow to notice has no excuse.
+// wantOutageSurvived is like wantNoHolderLost, for an outage function that returns as soon as the store is back. On a
+// busy machine, the outage can last longer than a renewal waits, so that case is tolerated. A failure because the
+// gateway was slow to notice the recovery is not.
 func wantOutageSurvived(t *testing.T, g *harness.Gateway, outage func()) {
 	t.Helper()
 	var back time.Time
@@ -73,7 +74,7 @@ func holdersLost(t *testing.T, c *harness.Client, fault func()) []lostLock {
 	var all sync.WaitGroup
 	for i, owner := range owners {
 		all.Go(func() {
-			time.Sleep(time.Duration(i) * renewalPause / holders) // they didn't all start at once
+			time.Sleep(time.Duration(i) * renewalPause / holders) // stagger the holders
 			losses[i] = hold(c, holderKey(i), owner, &over)
 		})
 	}
@@ -83,8 +84,8 @@ func holdersLost(t *testing.T, c *harness.Client, fault func()) []lostLock {
 	return slices.DeleteFunc(losses, func(l lostLock) bool { return l.err == nil })
 }
 
-// acquireForHolders returns each holder's lock token. They acquire at once: one by one, a busy machine could take longer
-// than the first lease lasts.
+// acquireForHolders acquires a lock for each holder and returns the lock tokens. It acquires them concurrently, because
+// on a busy machine the first lease could expire before a sequential loop finished.
 func acquireForHolders(t *testing.T, c *harness.Client) []uuid.UUID {
 	t.Helper()
 	owners := make([]uuid.UUID, holders)
@@ -169,14 +170,14 @@ func TestHolders_SurviveFailover(t *testing.T) {
 		redis.Primary.Kill()
 		for _, sentinel := range redis.Watch {
 			client := sentinel.Client(t)
-			testkit.Eventually(t, "the sentinel names the new primary", func() bool {
+			testkit.Eventually(t, "the sentinel reports the new primary", func() bool {
 				return strings.Contains(client.Info(t.Context(), "sentinel").Val(), "address="+redis.Replica.Addr)
 			})
 		}
 	})
 }
 
-// TestHolders_WaitingDoesntReviveLease has a renewal wait for the store until its lease has ended.
+// In this test, a renewal waits for the store until after its lease has expired.
 func TestHolders_WaitingDoesntReviveLease(t *testing.T) {
 	t.Parallel()
 	redis, owner := redistest.Start(t), uuid.New()
@@ -197,8 +198,8 @@ func TestHolders_WaitingDoesntReviveLease(t *testing.T) {
 	late.Want(http.StatusConflict, "lock_ownership_lost")
 }
 
-// TestHolders_RepeatedRenewalCountsOnce loses the reply to a renewal, so the gateway repeats it.
-func TestHolders_RepeatedRenewalCountsOnce(t *testing.T) {
+// This test drops the store's reply to a renewal, so the gateway retries it.
+func TestHolders_RetriedRenewalCountsOnce(t *testing.T) {
 	t.Parallel()
 	proxy, owner := redistest.StartProxy(t, harness.StartRedis(t).Addr), uuid.New()
 	c := harness.Start(t, harness.Settings{"GATEWAY_STORE": proxy.URL()}).Client(t, uuid.New())
@@ -206,12 +207,12 @@ func TestHolders_RepeatedRenewalCountsOnce(t *testing.T) {
 	proxy.CutReply("extended")
 	after := c.Renew("key", owner, 60).Want(http.StatusOK, "").Quota()
 	if after.Limit != before.Limit || after.Reset == before.Reset && after.Remaining != before.Remaining-1 {
-		t.Errorf("the quota was %+v before the renewal and is %+v after it", before, after)
+		t.Errorf("the quota was %+v before the renewal and %+v after it, want the renewal counted once", before, after)
 	}
 }
 
-// TestHolders_SurviveRollingRestart restarts two gateways, one after the other. Like a load balancer,
-// the client opens each connection to one that accepts.
+// TestHolders_SurviveRollingRestart restarts two gateways, one after the other. Like a load balancer, the client opens
+// each connection to whichever gateway accepts it.
 func TestHolders_SurviveRollingRestart(t *testing.T) {
 	t.Parallel()
 	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
@@ -238,14 +239,14 @@ func TestHolders_SurviveRollingRestart(t *testing.T) {
 	}
 	wantNoHolderLost(t, c, func() {
 		for _, g := range gateways {
-			time.Sleep(renewalPause / 4) // for some renewals in between
+			time.Sleep(renewalPause / 4) // allow some renewals between restarts
 			g.Stop()
 			g.Run()
 		}
 	})
 }
 
-// TestHolders_SurviveExhaustedQuota has a runaway worker in the holders' project.
+// In this test, a runaway worker in the holders' project uses up the quota.
 func TestHolders_SurviveExhaustedQuota(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
@@ -260,7 +261,7 @@ func TestHolders_SurviveExhaustedQuota(t *testing.T) {
 			for ; !done.Load(); time.Sleep(10 * time.Millisecond) {
 				if r, err := c.Send(harness.Read("key")); err != nil || r.Status == http.StatusTooManyRequests {
 					once()
-					time.Sleep(100 * time.Millisecond) // there's nothing more to use up in this minute
+					time.Sleep(100 * time.Millisecond) // this minute's quota is already used up
 				}
 			}
 		})

@@ -17,10 +17,12 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// Go's client and curl forgive a reset or an early GOAWAY, so these tests use Node. Its fetch speaks HTTP/2 only since Node 26.
+// Go's client and curl tolerate a stream reset or an early GOAWAY, so these tests use Node. Node's fetch supports
+// HTTP/2 only from Node 26.
 var nodeClients = []string{"http2", "fetch"}
 
-// postWithNode starts testdata/http2/post.mjs with these arguments. finish ends its input, and returns its outcomes.
+// postWithNode starts testdata/http2/post.mjs with the given arguments. finish closes its stdin and returns the number
+// of requests with each outcome.
 func postWithNode(t *testing.T, args ...string) (finish func() map[string]int) {
 	var stdout, stderr harness.Output
 	node := exec.CommandContext(t.Context(), testkit.Program(t, "node"), append([]string{"testdata/http2/post.mjs"}, args...)...) //nolint:gosec // our own arguments
@@ -33,7 +35,7 @@ func postWithNode(t *testing.T, args ...string) (finish func() map[string]int) {
 
 	return func() (outcomes map[string]int) {
 		defer time.AfterFunc(harness.MaxWait, func() { _ = node.Process.Kill() }).Stop() // Node 20 can wait forever for a stream that was reset
-		_ = input.Close()                                                                // Wait reports what has gone wrong
+		_ = input.Close()                                                                // Wait reports any failure
 		if err := errors.Join(node.Wait(), json.Unmarshal([]byte(stdout.String()), &outcomes)); err != nil {
 			t.Errorf("Node with %s: %v\n%s", args[0], err, &stderr)
 		}
@@ -41,10 +43,10 @@ func postWithNode(t *testing.T, args ...string) (finish func() map[string]int) {
 	}
 }
 
-func TestHTTP2_NodeGetsTheRefusalOfAnUpload(t *testing.T) {
+func TestHTTP2_NodeReceivesResponseToRefusedUpload(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.WriteHeader(http.StatusTooManyRequests) // without reading the body, and without one of its own
+		w.WriteHeader(http.StatusTooManyRequests) // without reading the request body or sending a response body
 	}))
 	t.Cleanup(api.Close)
 	g := fixture.StartHTTP2WithTLS(t, harness.Settings{
@@ -65,7 +67,7 @@ func TestHTTP2_NodeGetsTheRefusalOfAnUpload(t *testing.T) {
 	}
 }
 
-func TestHTTP2_RollingRestartLosesNoRequestOfNode(t *testing.T) {
+func TestHTTP2_RollingRestartDropsNoRequestsFromNode(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	e := newTCPEdge(t)

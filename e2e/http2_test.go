@@ -22,7 +22,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-// TestOverHTTP2 runs the tests of the protocol again, with an HTTP/2 connection between their clients and the gateway.
+// TestOverHTTP2 reruns the protocol tests with an HTTP/2 connection between the clients and the gateway.
 func TestOverHTTP2(t *testing.T) {
 	t.Parallel()
 	for name, check := range map[string]func(*testing.T, harness.Starter){
@@ -52,7 +52,7 @@ func startOverHTTP2(t testing.TB, given harness.Settings) *harness.Gateway {
 	return g
 }
 
-// sendFrames sends a request without Content-Length, as Node does, and returns its stream.
+// sendFrames sends a request without Content-Length, as Node does, and returns its stream ID.
 func sendFrames(c *harness.Client, conn *h2test.Client, r harness.Request) uint32 {
 	fields := h2test.Head(r.Method, r.Path, "authorization", "Bearer "+c.Credential)
 	for name, values := range r.Header {
@@ -86,11 +86,11 @@ func TestHTTP2_GatewayRefusesAndAuditsMalformedRequests(t *testing.T) {
 	}
 
 	if conn.Sync() {
-		t.Error("a refusal has retired the connection")
+		t.Error("got GOAWAY after a refusal, want the connection to stay open")
 	}
 }
 
-func TestHTTP2_UploadsThatFillTheMemoryCostNoLock(t *testing.T) {
+func TestHTTP2_RenewalSucceedsWhileUploadsFillMemory(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_HTTP2": "true", "GATEWAY_TRUSTED_PROXIES": "127.0.0.1/32",
@@ -152,7 +152,7 @@ func TestHTTP2_ResetStreamIsBilledInFullAndKeepsItsPermit(t *testing.T) {
 	got := conn.Await(sendFrames(c, conn, chat))
 	unpacked, err := gzip.NewReader(strings.NewReader(got.Body))
 	if err != nil {
-		t.Fatalf("the last request got %+v, want a body in gzip: %v", got, err)
+		t.Fatalf("the last request got %+v, want a gzipped body: %v", got, err)
 	}
 	if body, err := io.ReadAll(unpacked); string(body) != `{"text":"hello","total_tokens":42}` || err != nil {
 		t.Errorf("the last request got %q (error: %v), want the API's body", body, err)
@@ -160,7 +160,7 @@ func TestHTTP2_ResetStreamIsBilledInFullAndKeepsItsPermit(t *testing.T) {
 	fixture.WantCredits(t, g, project, 84)
 }
 
-func TestHTTP2_OnlyGatewayServesLocksOnNewConnectionsWhileItStops(t *testing.T) {
+func TestHTTP2_SoleGatewayServesLocksOnNewConnectionsDuringShutdown(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_HTTP2": "true", "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_SHUTDOWN_TIMEOUT": "10m",
@@ -183,7 +183,7 @@ func TestHTTP2_OnlyGatewayServesLocksOnNewConnectionsWhileItStops(t *testing.T) 
 		isEarly := conn.Sync()
 		got := conn.Await(sendFrames(holder, conn, harness.Renew("key", token, 600)))
 		if hasGoAway := conn.Sync(); got.Status != http.StatusOK || isEarly || !hasGoAway {
-			t.Errorf("a renewal got %+v, with GOAWAY before it: %t, and after it: %t; want 200, and GOAWAY with it", got, isEarly, hasGoAway)
+			t.Errorf("renewal: got %+v, GOAWAY before = %t, GOAWAY after = %t; want 200, false and true", got, isEarly, hasGoAway)
 		}
 	}
 

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// What one project, one record or one server does must not stop the others.
+// These tests check that trouble with one project, record or server doesn't affect the others.
 
 func TestLeaseLimit_StopsOnlyTheProjectThatReachesIt(t *testing.T) {
 	t.Parallel()
@@ -36,7 +36,7 @@ func TestLeaseLimit_StopsOnlyTheProjectThatReachesIt(t *testing.T) {
 	harness.Call(t, g.Settings, "", free...).WantError(t, "in use by another process")
 	g.Stop()
 	if r := harness.Call(t, g.Settings, "", free...); r.Code != 0 || !strings.Contains(r.Stdout, "freed 2 locks") {
-		t.Errorf("free-all: %+v", r)
+		t.Errorf("locks free-all: got %+v, want 2 locks freed", r)
 	}
 	missing := harness.BoltURL(t)
 	harness.Call(t, harness.Settings{
@@ -117,7 +117,7 @@ func TestCluster_FailedNodeAffectsItsProjectsOnly(t *testing.T) {
 	}
 }
 
-func TestStoreFile_DamagedFailsAtStart(t *testing.T) {
+func TestStoreFile_DamagedFileFailsStartup(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, nil)
 	g.Client(t, uuid.New()).Acquire("key", uuid.New(), 300).Granted(http.StatusCreated)

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// startNightlyJob starts the job "job" as this worker, and waits until it runs.
+// startNightlyJob starts the job named "job" on the given worker and waits until it's running.
 func startNightlyJob(t *testing.T, c *harness.Client, worker string) *fixture.Run {
 	t.Helper()
 	r := fixture.StartRun(t, c, "job", "--every", "24h", "--ttl", "10s", "--holder", worker, "--", "sh", "-c", "echo start; exec sleep 600")
@@ -25,16 +25,16 @@ func startNightlyJob(t *testing.T, c *harness.Client, worker string) *fixture.Ru
 	return r
 }
 
-// untilLastDeathIs waits until the last failure of a project's only job is the death of this worker.
-func untilLastDeathIs(t *testing.T, g *harness.Gateway, worker string) {
+// untilLastCrashIs waits until the only job's last failure is a crash of the given worker.
+func untilLastCrashIs(t *testing.T, g *harness.Gateway, worker string) {
 	t.Helper()
-	testkit.Eventually(t, "the death of "+worker+" is the last failure", func() bool {
+	testkit.Eventually(t, "the crash of "+worker+" is the last failure", func() bool {
 		rows, _ := fixture.Jobs(t, g)
 		return len(rows) == 1 && rows[0].LastFailure != nil && rows[0].LastFailure.Worker == worker && rows[0].LastFailure.Reason == fixture.NoJobResult
 	})
 }
 
-func TestJobs_TwoDeathsMakeANoticeWhileTheJobRunsAgain(t *testing.T) {
+func TestJobs_SecondCrashRaisesNoticeEvenAfterJobRestarts(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
@@ -45,35 +45,36 @@ func TestJobs_TwoDeathsMakeANoticeWhileTheJobRunsAgain(t *testing.T) {
 	startNightlyJob(t, first.Client(t, project), "cron-1").Crash()
 	restarted := startNightlyJob(t, second.Client(t, project), "cron-2")
 	for _, g := range []*harness.Gateway{first, second} {
-		untilLastDeathIs(t, g, "cron-1")
+		untilLastCrashIs(t, g, "cron-1")
 		if _, notices := g.AdminGet("/notices"); strings.Contains(notices, notice) {
-			t.Errorf("after one death, the notices are %s; want none about the job", notices)
+			t.Errorf("after one crash, the notices are %s; want none about the job", notices)
 		}
 	}
 
 	restarted.Crash()
 	startNightlyJob(t, first.Client(t, project), "cron-3")
 	for _, g := range []*harness.Gateway{first, second} {
-		untilLastDeathIs(t, g, "cron-2")
+		untilLastCrashIs(t, g, "cron-2")
 		fixture.WantJob(t, g, project, "running", fixture.NoJobResult)
 		g.UntilAdmin(t, "/notices", notice)
 	}
 }
 
-func TestJobs_WorkerDiesAfterARepeatedAcquire(t *testing.T) {
+func TestJobs_DetectWorkerCrashAfterRetriedAcquire(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	project, owner := uuid.New(), uuid.New()
 	c := harness.Start(t, nil).Client(t, project)
 
-	// For the watcher, an acquire without the header is like one that the store has applied, but that got a 503.
+	// To the job watcher, an acquire without the job header looks like one that the store applied but that returned
+	// 503.
 	c.Acquire("job", owner, 5).Granted(http.StatusCreated)
 	c.Do(harness.Acquire("job", owner, 5).With(fixture.JobHeader, fixture.WatchedJobStart)).Want(http.StatusCreated, "")
 
 	fixture.WantJob(t, c.Gateway, project, "failed", fixture.NoJobResult)
 }
 
-func TestJobs_KeyThatIsRevokedAtTheEndCostsNoRun(t *testing.T) {
+func TestJobs_SuccessIsRecordedAfterRevokedKeyIsReplaced(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	g := harness.Start(t, harness.Settings{
@@ -83,7 +84,8 @@ func TestJobs_KeyThatIsRevokedAtTheEndCostsNoRun(t *testing.T) {
 	keyFile := harness.WriteFile(t, "key", c.Credential)
 	revoked := harness.WriteFile(t, "revoked", fixture.KeyOf(t, g, project, "old"))
 
-	// The job's last act is to swap its key for a revoked one. The key file gets a valid key after the second refusal.
+	// The job's last step replaces its key with a revoked one. The test restores the valid key after the second
+	// refusal.
 	target, err := url.Parse(g.URL)
 	if err != nil {
 		t.Fatal(err)
@@ -102,12 +104,12 @@ func TestJobs_KeyThatIsRevokedAtTheEndCostsNoRun(t *testing.T) {
 	environment := harness.Settings{"LOCKS_URL": server.URL, "LOCKS_KEY_FILE": keyFile, "PATH": c.Environ()["PATH"]}
 	r := harness.Call(t, environment, "", "run", "job", "--every", "24h", "--", "cp", revoked, keyFile)
 	if r.Code != 0 || refusals.Load() < 2 || strings.Contains(r.Stderr, "couldn't be recorded") {
-		t.Errorf("exit code %d and %q after %d refusals, want a recorded success after 2", r.Code, r.Stderr, refusals.Load())
+		t.Errorf("gateway run: got exit code %d and stderr %q after %d refusals, want a recorded success after 2", r.Code, r.Stderr, refusals.Load())
 	}
 	fixture.StartRun(t, c, "job", "--every", "24h", "--", "false").WantExit(0, "nothing to do")
 }
 
-func TestRun_WarnsOfATestEvenIfQuiet(t *testing.T) {
+func TestRun_WarnsAboutShellTestCommandEvenIfQuiet(t *testing.T) {
 	t.Parallel()
 	c := harness.Start(t, nil).Client(t, uuid.New())
 

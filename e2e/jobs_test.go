@@ -14,24 +14,24 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestJobs_GatewayKeepsTheMark(t *testing.T) {
+func TestJobs_GatewayRecordsLastSuccess(t *testing.T) {
 	t.Parallel()
 	c, owner, next := harness.Start(t, nil).Client(t, uuid.New()), uuid.New(), uuid.New()
 	wantMark(t, c.Do(harness.Acquire("job", owner, 60).With(fixture.JobHeader, "start")), `{"held":false}`)
 	if r := c.Do(harness.Release("job", next).With(fixture.JobHeader, fixture.JobSuccess)); r.Header.Get(fixture.JobRecordedHeader) != "" {
-		t.Errorf("another lock token has recorded a success: %v", r)
+		t.Errorf("release with the wrong lock token: got %v, want no success recorded", r)
 	}
 
 	report := harness.Release("job", owner).With(fixture.JobHeader, fixture.JobSuccess+"; ago=50").With(harness.HolderHeader, "cron-2")
 	first := c.Do(report).Want(http.StatusNoContent, "")
 	ended, err := time.Parse(time.RFC3339, first.Header.Get(fixture.JobRecordedHeader))
 	if err != nil || time.Since(ended) < 50*time.Second || first.AuditLine(t).Text("job_result") != "succeeded" {
-		t.Errorf("the run has ended at %v, %v: %v", ended, err, first.AuditLine(t))
+		t.Errorf("got end time %v (error %v) and audit line %v, want a success at least 50s ago", ended, err, first.AuditLine(t))
 	}
 	wantMark(t, c.Do(harness.Acquire("job", next, 60).With(fixture.JobHeader, "start")), `"holder":"cron-2 (started 2020-12-17T02:00:04.120Z)"`)
 	repeat := c.Do(report).Want(http.StatusConflict, "lock_ownership_lost")
 	if repeat.Header.Get(fixture.JobRecordedHeader) != first.Header.Get(fixture.JobRecordedHeader) || repeat.AuditLine(t).Text("job_result") != "" {
-		t.Errorf("the repeat isn't confirmed, or counts as a run: %v", repeat.Header)
+		t.Errorf("repeated release: got headers %v, want the original end time and no second run in the audit log", repeat.Header)
 	}
 }
 
@@ -42,7 +42,7 @@ func wantMark(t *testing.T, r harness.Response, text string) {
 		Job struct{ Mark json.RawMessage }
 	}
 	if r.Parse(&body); !strings.Contains(string(body.Job.Mark), text) {
-		t.Errorf("%v, want a mark with %s", r, text)
+		t.Errorf("acquire: got %v, want a mark containing %s", r, text)
 	}
 }
 
@@ -55,34 +55,34 @@ func TestJobs_OverdueUntilTheNextSuccess(t *testing.T) {
 		g.Stop()
 		g.Run()
 		c = g.Client(t, project)
-		testkit.Eventually(t, "the log names the job", func() bool { return strings.Contains(g.Stderr.String(), `"lock":"report","since"`) })
+		testkit.Eventually(t, "the overdue job is logged", func() bool { return strings.Contains(g.Stderr.String(), `"lock":"report","since"`) })
 		rows, code := fixture.Jobs(t, g, "--overdue")
 		if code != 1 || len(rows) != 1 || rows[0].Project != project || rows[0].LastSuccess != nil || rows[0].LastFailure.Worker != "cron-1" {
-			t.Fatalf("exit code %d, %+v", code, rows)
+			t.Fatalf("jobs --overdue: got exit code %d and %+v, want 1 and one job that failed on cron-1", code, rows)
 		}
 
 		fixture.StartRun(t, c, "report", "--every", "24h", "--holder", "cron-2", "--", "true").WantExit(0)
 		if rows, code := fixture.Jobs(t, g, "--overdue"); code != 0 || len(rows) != 0 {
-			t.Errorf("after a success: exit code %d, %+v", code, rows)
+			t.Errorf("jobs --overdue after a success: got exit code %d and %+v, want 0 and no jobs", code, rows)
 		}
 		if r := harness.Call(t, nil, "", "jobs", "--admin", g.AdminURL); !strings.Contains(r.Stdout, " by cron-2, took ") {
-			t.Errorf("got %+v", r)
+			t.Errorf("gateway jobs: got %+v, want a run by cron-2", r)
 		}
 
 		g.Client(t, uuid.New()).Do(fixture.ForgetJob("report")).Want(http.StatusNotFound, "not_found")
 		if r := harness.Call(t, c.Environ(), "", "jobs", "forget", "report"); r.Code != 0 {
-			t.Errorf("got %+v", r)
+			t.Errorf("jobs forget: got %+v, want exit code 0", r)
 		}
-		testkit.Eventually(t, "that is audited", func() bool {
+		testkit.Eventually(t, "forget_job is audited", func() bool {
 			return strings.Contains(g.Stdout.String(), `"operation":"forget_job","lock_key":"report","status":204`)
 		})
 		if rows, _ := fixture.Jobs(t, g); len(rows) != 0 {
-			t.Errorf("after forgetting it: %+v", rows)
+			t.Errorf("after jobs forget: got %+v, want no jobs", rows)
 		}
 	})
 }
 
-// startHangingJob starts a job that runs until the function is called, and then succeeds.
+// startHangingJob starts a job that runs until finish is called, and then succeeds.
 func startHangingJob(t *testing.T, c *harness.Client, args ...string) (finish func()) {
 	t.Helper()
 	file := harness.WriteFile(t, "finished", "")
@@ -95,7 +95,7 @@ func startHangingJob(t *testing.T, c *harness.Client, args ...string) (finish fu
 	}
 }
 
-func TestJobs_ShowTheirTrueState(t *testing.T) {
+func TestJobs_ListShowsCurrentStates(t *testing.T) {
 	t.Parallel()
 	harness.EachStore(t, func(t *testing.T, g *harness.Gateway) {
 		c := g.Client(t, uuid.New())
@@ -110,7 +110,7 @@ func TestJobs_ShowTheirTrueState(t *testing.T) {
 		}
 		fixture.WantJobStates(t, g, want)
 
-		// A machine that lacks the script reports no failure if the job isn't due.
+		// A machine on which the command is missing doesn't report a failure if the job isn't due.
 		finish()
 		fixture.StartRun(t, c, "hangs", "--every", "24h", "--", "missing-command").WantExit(127, "command not found")
 		want["hangs"] = "ok"
@@ -124,13 +124,13 @@ func TestJobs_StayForgottenUntilANewRun(t *testing.T) {
 		c := g.Client(t, uuid.New())
 		finish := startHangingJob(t, c, "report", "--every", "24h")
 		standby := fixture.StartRun(t, c, "report", "--every", "24h", "--", "false")
-		testkit.Eventually(t, "the standby is in line", func() bool { return strings.Contains(c.Read("report").String(), `"waiting":1`) })
+		testkit.Eventually(t, "the standby is queued", func() bool { return strings.Contains(c.Read("report").String(), `"waiting":1`) })
 		c.Do(fixture.ForgetJob("report")).Want(http.StatusNoContent, "")
 
 		finish()
 		standby.WantExit(0, "nothing to do")
 		if rows, _ := fixture.Jobs(t, g); len(rows) > 0 {
-			t.Errorf("the last run has brought the job back: %+v", rows)
+			t.Errorf("after the forgotten job's last run ended: got %+v, want no jobs", rows)
 		}
 
 		c.Do(harness.Request{Method: http.MethodDelete, Path: "/locks/report.done"}).Want(http.StatusNoContent, "")
@@ -139,7 +139,7 @@ func TestJobs_StayForgottenUntilANewRun(t *testing.T) {
 	})
 }
 
-func TestJobs_OfARemovedCustomerRaiseNothing(t *testing.T) {
+func TestJobs_RaiseNoAlertsForRemovedCustomer(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	policy := harness.WriteFile(t, "policy.yaml", "unlisted_projects: deny\nprojects: {"+project.String()+": {name: shop}}\n")
@@ -154,7 +154,7 @@ func TestJobs_OfARemovedCustomerRaiseNothing(t *testing.T) {
 	p := newPrometheus(t)
 	p.scrape(g)
 	if alerts := p.firing(readAlerts(t)); len(alerts) > 0 {
-		t.Errorf("firing: %v", alerts)
+		t.Errorf("got firing alerts %v, want none", alerts)
 	}
 }
 
@@ -189,7 +189,7 @@ func makeJobFail(t *testing.T, g *harness.Gateway) {
 	})
 }
 
-func TestJobs_RunOnceAtTheLimits(t *testing.T) {
+func TestJobs_RunOnceUnderTightQuotaOrLeaseLimit(t *testing.T) {
 	t.Parallel()
 	for name, limit := range map[string]string{"quota": "locks_per_minute: 6", "leases": "max_leases: 1"} {
 		g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "default: {"+limit+"}\n")})

@@ -38,10 +38,10 @@ func TestKeyList_SurvivesARestartAndACopy(t *testing.T) {
 
 		moved := harness.BoltURL(t)
 		if r := harness.Call(t, nil, "", "store", "copy", s["GATEWAY_STORE"], moved); r.Code != 0 {
-			t.Fatalf("store copy: %+v", r)
+			t.Fatalf("store copy: got %+v, want exit code 0", r)
 		}
 		if rows := fixture.KeyRows(t, harness.Start(t, harness.Settings{"GATEWAY_STORE": moved})); len(rows) != 3 {
-			t.Errorf("the copy has %v", rows)
+			t.Errorf("the copied store has keys %v, want 3", rows)
 		}
 
 		g.Run()
@@ -53,17 +53,17 @@ func TestKeyList_SurvivesARestartAndACopy(t *testing.T) {
 		table := fixture.KeyList(t, g, "--project", "shop")
 		for _, want := range []string{"shop new service_role locks.manage never 20", "revoked, but never used", "only keys used since 20"} {
 			if !strings.Contains(table, want) || strings.Contains(table, "warning") {
-				t.Errorf("want %q and no warning: %s", want, table)
+				t.Errorf("key list: want %q and no warning, got: %s", want, table)
 			}
 		}
 		if unused := fixture.KeyList(t, g, "--unused", "30d", "--json"); !strings.HasPrefix(unused, "[] ") {
-			t.Errorf("unused keys: %s", unused)
+			t.Errorf("key list --unused 30d: got %s, want no keys", unused)
 		}
 		g.WantAdmin("/projects/"+project.String(), http.StatusOK, "revoked, still tried")
 	})
 }
 
-func TestKeyList_NamesKeysThatExpire(t *testing.T) {
+func TestKeyList_ShowsExpiredAndExpiringKeys(t *testing.T) {
 	t.Parallel()
 	g, project := harness.Start(t, nil), uuid.New()
 	readWith := func(id string, lifetime time.Duration) harness.Response {
@@ -87,7 +87,7 @@ func TestKeyList_NamesKeysThatExpire(t *testing.T) {
 	}
 }
 
-func TestTables_ShowTheNameOfAProject(t *testing.T) {
+func TestTables_ShowProjectNameInsteadOfID(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	g := harness.Start(t, harness.Settings{
@@ -98,7 +98,7 @@ func TestTables_ShowTheNameOfAProject(t *testing.T) {
 	for _, command := range []string{"jobs", "audit"} {
 		r := harness.Call(t, nil, "", command, "--project", "shop", "--admin", g.AdminURL)
 		if !strings.Contains(r.Stdout, " shop") || strings.Contains(r.Stdout, project.String()) {
-			t.Errorf("%s: %+v", command, r)
+			t.Errorf("gateway %s: got %+v, want the project's name instead of its ID", command, r)
 		}
 	}
 }
@@ -112,11 +112,11 @@ func TestKeyList_WarnsOfAReleaseThatRecordsNoKeys(t *testing.T) {
 
 	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": server.URL()})
 	if got := fixture.KeyList(t, g); !strings.Contains(got, "warning: Some gateways are too old") {
-		t.Errorf("beside a gateway of 215a077, want a warning: %s", got)
+		t.Errorf("key list while a 215a077 gateway is running: want a warning, got: %s", got)
 	}
 
 	client.HDel(t.Context(), "{audit}{lists}:gateways", "all/old")
 	if got := fixture.KeyList(t, g); strings.Contains(got, "warning") {
-		t.Errorf("after that gateway has stopped, want no warning: %s", got)
+		t.Errorf("key list after the old gateway stopped: want no warning, got: %s", got)
 	}
 }

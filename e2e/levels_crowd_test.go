@@ -18,12 +18,12 @@ import (
 )
 
 const (
-	crowdRequestTakes = 50 * time.Millisecond
-	longestCrowd      = 15 * time.Second // a crowd ends earlier once it has used enough of its permits
+	crowdRequestDuration = 50 * time.Millisecond
+	maxCrowdDuration     = 15 * time.Second // a run ends sooner once the crowd reaches the required utilization
 
-	// The share of its permits that a crowd has to use.
-	leastPermitUse        = 0.7
-	leastPermitUseOnRedis = 0.9 // with one gateway, where 0.13.0 reaches about 0.7
+	// The minimum fraction of its permits that a crowd must keep in use.
+	minPermitUse        = 0.7
+	minPermitUseOnRedis = 0.9 // with one gateway, where 0.13.0 reaches about 0.7
 )
 
 // batchJob is a customer whose clients each send one request after another.
@@ -31,12 +31,13 @@ type batchJob struct {
 	project          uuid.UUID
 	clients, permits int
 
-	running, most atomic.Int64 // its requests at the API: now, and at most
+	running, most atomic.Int64 // current and peak number of in-flight requests at the API
 	served        atomic.Int64
 }
 
-// judgeCrowds checks that a small, a medium and a large crowd each keep most of their permits in use, and never have more.
-func judgeCrowds(t *testing.T, source rand.Source, s harness.Settings, gateways int, leastUse float64) {
+// checkPermitCrowds checks that a crowd, meaning a customer with more clients than permits, keeps most of its permits
+// in use and never exceeds its limit. It tries a small, a medium and a large crowd.
+func checkPermitCrowds(t *testing.T, source rand.Source, s harness.Settings, gateways int, minUse float64) {
 	random := rand.New(source)
 	jobs := map[string]*batchJob{}
 	policy := "routes: {/: {auth: required}}\nprojects:\n"
@@ -47,7 +48,8 @@ func judgeCrowds(t *testing.T, source rand.Source, s harness.Settings, gateways 
 		return j
 	}
 
-	// Beside each crowd runs a job with one client for each permit. It shows what the permits are worth on a busy machine.
+	// Each crowd runs alongside a baseline job with one client per permit, which shows the throughput that those
+	// permits allow on a busy machine.
 	var pairs [][2]*batchJob
 	for _, sizes := range [][2]int{{2, 20}, {21, 99}, {100, 200}} {
 		clients := sizes[0] + random.IntN(sizes[1]-sizes[0]+1)
@@ -70,19 +72,19 @@ func judgeCrowds(t *testing.T, source rand.Source, s harness.Settings, gateways 
 
 	for _, pair := range pairs {
 		crowd := pair[0]
-		use := compareJobs(t, all, crowd, pair[1], leastUse)
-		story := fmt.Sprintf("%d clients with a limit of %d were served %.0f %% as often as one client per permit, with up to %d requests at once",
+		use := compareJobs(t, all, crowd, pair[1], minUse)
+		summary := fmt.Sprintf("%d clients with a limit of %d were served %.0f%% as often as the baseline, with up to %d concurrent requests",
 			crowd.clients, crowd.permits, 100*use, crowd.most.Load())
-		t.Log(story)
+		t.Log(summary)
 
 		isOverLimit := crowd.most.Load() > int64(crowd.permits) && len(suspensionsOf(all)) == 0
-		if use < leastUse || isOverLimit {
-			t.Errorf("%s; want at least %.0f %%, and no more than the limit", story, 100*leastUse)
+		if use < minUse || isOverLimit {
+			t.Errorf("%s; want at least %.0f%% and no more than the limit", summary, 100*minUse)
 		}
 	}
 }
 
-// compareJobs runs both jobs at once, and returns the crowd's responses as a share of the other's.
+// compareJobs runs both jobs concurrently and returns the crowd's throughput as a fraction of the other job's.
 func compareJobs(t *testing.T, gateways []*harness.Gateway, crowd, other *batchJob, enough float64) (share float64) {
 	ctx, stop := context.WithCancel(t.Context())
 	var working sync.WaitGroup
@@ -96,11 +98,11 @@ func compareJobs(t *testing.T, gateways []*harness.Gateway, crowd, other *batchJ
 		}
 	}
 
-	time.Sleep(time.Second / 2) // the first requests find no crowd yet
+	time.Sleep(time.Second / 2) // warm up, since the first requests face no contention
 	crowd.served.Store(0)
 	other.served.Store(0)
 
-	for began := time.Now(); share < enough && time.Since(began) < longestCrowd; {
+	for began := time.Now(); share < enough && time.Since(began) < maxCrowdDuration; {
 		time.Sleep(1500 * time.Millisecond)
 		share = float64(crowd.served.Load()) / float64(max(1, other.served.Load()))
 	}
@@ -113,12 +115,12 @@ func (j *batchJob) serve() {
 		most = j.most.Load()
 	}
 
-	time.Sleep(crowdRequestTakes)
+	time.Sleep(crowdRequestDuration)
 	j.running.Add(-1)
 	j.served.Add(1)
 }
 
-// work is one client. Its pause after a refusal keeps any crowd below 2,000 refusals a second.
+// work runs one client. It pauses after a refusal, which keeps a crowd of any size below 2,000 refusals per second.
 func (j *batchJob) work(ctx context.Context, t *testing.T, sender *harness.Client) {
 	for ctx.Err() == nil {
 		request, _ := sender.HTTPRequest(harness.Get("/job"))

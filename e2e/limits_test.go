@@ -19,8 +19,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// TestForwarding_SilentClients opens more slow uploads and idle WebSockets than there are slots.
-func TestForwarding_SilentClients(t *testing.T) {
+// This test opens more slow uploads and idle WebSockets than there are slots.
+func TestForwarding_SilentClientsDoNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	const slots, connections, addresses = 50, 60, 4
 	g := harness.Start(t, harness.Settings{
@@ -44,7 +44,7 @@ func TestForwarding_SilentClients(t *testing.T) {
 			}
 		}
 	}
-	testkit.Eventually(t, "the silent clients have most slots", func() bool {
+	testkit.Eventually(t, "the silent clients hold most of the slots", func() bool {
 		return fixture.SlotsUsed(g, "upload") > slots*3/4 && fixture.SlotsUsed(g, "websocket") > slots*3/4
 	})
 	g.WantAdmin("/readyz/forwarding", http.StatusOK, "")
@@ -54,14 +54,14 @@ func TestForwarding_SilentClients(t *testing.T) {
 			t.Fatal(err)
 		}
 		if r, err := http.ReadResponse(bufio.NewReader(conn), nil); err != nil || r.StatusCode > http.StatusOK {
-			t.Errorf("%.20q: got %v, %v", request, r, err)
+			t.Errorf("request %.20q: got %v, %v, want 200 or 101", request, r, err)
 		}
 	}
 
 	if err := slow.SetDeadline(time.Now().Add(harness.MaxWait)); err != nil {
 		t.Fatal(err)
 	}
-	go func() { // a byte now and then doesn't help
+	go func() { // an occasional byte must not prevent the timeout
 		for range time.Tick(5 * time.Second) {
 			if _, err := slow.Write([]byte("x")); err != nil {
 				return
@@ -69,13 +69,13 @@ func TestForwarding_SilentClients(t *testing.T) {
 		}
 	}()
 	if r, err := http.ReadResponse(bufio.NewReader(slow), nil); err != nil || r.StatusCode != http.StatusRequestTimeout {
-		t.Errorf("a slow upload got %v, %v", r, err)
+		t.Errorf("slow upload: got %v, %v, want 408", r, err)
 	}
 
-	g.UntilAdmin(t, "/gateways", "no free slot for WebSockets") // those beyond the slots have timed out
+	g.UntilAdmin(t, "/gateways", "no free slot for WebSockets") // the WebSockets that got no slot have timed out
 }
 
-func TestForwarding_WebSocketsEndWithKeyAndProcess(t *testing.T) {
+func TestForwarding_WebSocketsCloseOnKeyRevocationAndShutdown(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	path := harness.WriteFile(t, "policy.yaml", fixture.LockQuota(project, 100))
@@ -86,11 +86,11 @@ func TestForwarding_WebSocketsEndWithKeyAndProcess(t *testing.T) {
 	revoked, other := open("key_a"), open("key_b")
 	harness.Rewrite(t, path, fixture.LockQuota(project, 100)+"    revoked_keys: [key_a]\n")
 	if got, err := io.ReadAll(revoked); err != nil || string(got) != "\x88\x0d\x03\xf0key revoked" {
-		t.Errorf("after the key was revoked: %q, %v", got, err)
+		t.Errorf("after the key was revoked: got %q, %v, want a close frame that says so", got, err)
 	}
 	g.Signal(syscall.SIGTERM)
 	if got, err := io.ReadAll(other); err != nil || string(got) != "\x88\x1e\x03\xe9the gateway is shutting down" {
-		t.Errorf("at shutdown: %q, %v", got, err)
+		t.Errorf("at shutdown: got %q, %v, want a close frame that says so", got, err)
 	}
 	g.Wait()
 }

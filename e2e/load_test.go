@@ -26,8 +26,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// TestTooManyConnections opens more connections than the process may have files. Clients that are
-// connected, the store and the admin listener must not suffer.
+// TestTooManyConnections opens more connections than the process's open file limit allows. Existing clients, the store
+// and the admin listener must be unaffected.
 func TestTooManyConnections(t *testing.T) {
 	t.Parallel()
 	server := harness.StartRedis(t)
@@ -44,7 +44,7 @@ func TestTooManyConnections(t *testing.T) {
 		}
 	}
 	renew := func() harness.Response {
-		c.HTTP.CloseIdleConnections() // the gateway may just be closing them, to make room
+		c.HTTP.CloseIdleConnections() // the gateway may be closing them right now to free up capacity
 		return c.Renew("key", owner, 300)
 	}
 	renew().Granted(http.StatusOK)
@@ -61,8 +61,8 @@ func TestTooManyConnections(t *testing.T) {
 	fixture.WantResources(t, g, before)
 }
 
-// TestSlowClients keeps connections busy with a byte per second, and others without reading the
-// responses. The gateway must close all of them, and serve other clients in the meantime.
+// TestSlowClients ties up some connections by sending one byte per second, and others by never reading the responses.
+// The gateway must close all of them and keep serving other clients meanwhile.
 func TestSlowClients(t *testing.T) {
 	t.Parallel()
 	s := newTarget(t)
@@ -90,11 +90,11 @@ func TestSlowClients(t *testing.T) {
 	for range 2 {
 		clients.Go(func() {
 			if err := s.sendWithoutReading(s.anonymous(readLine)); err != nil {
-				t.Errorf("not reading: %v", err)
+				t.Errorf("client that doesn't read: %v", err)
 			}
 		})
 	}
-	conn := harness.Connect(t, s.Gateway) // slow, but in time
+	conn := harness.Connect(t, s.Gateway) // slow, but within the timeout
 	for line := range strings.SplitAfterSeq(s.request(readLine), "\n") {
 		if _, err := io.WriteString(conn, line); err != nil {
 			t.Fatal(err)
@@ -102,7 +102,7 @@ func TestSlowClients(t *testing.T) {
 		time.Sleep(300 * time.Millisecond)
 	}
 	if r, body, err := harness.ReadResponse(bufio.NewReader(conn), false); err != nil || r.StatusCode != http.StatusOK {
-		t.Errorf("a request sent within two seconds: %v %s, %v", r, body, err)
+		t.Errorf("a request sent within two seconds: got %v %s, %v, want 200", r, body, err)
 	}
 	clients.Wait()
 	stop()
@@ -134,7 +134,7 @@ func (s *target) sendSlowly(first, slowly string) error {
 // sendWithoutReading returns an error unless the gateway closes the connection.
 func (s *target) sendWithoutReading(request string) error {
 	dialer := net.Dialer{Control: func(_, _ string, socket syscall.RawConn) error {
-		return socket.Control(func(fd uintptr) { // a larger buffer would read for us
+		return socket.Control(func(fd uintptr) { // a larger buffer would absorb the responses
 			_ = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 4<<10) // the test shows whether it worked
 		})
 	}}
@@ -152,7 +152,7 @@ func (s *target) sendWithoutReading(request string) error {
 	return err
 }
 
-// checkResponses checks everything that came before the end of a connection.
+// checkResponses checks all the responses received before a connection closed.
 func (s *target) checkResponses(responses []byte, err error) error {
 	if err != nil && !errors.Is(err, syscall.ECONNRESET) {
 		return fmt.Errorf("%w, after %q", err, responses)
@@ -177,7 +177,8 @@ func hasMore(in *bufio.Reader) bool {
 	return err == nil
 }
 
-// TestClientsThatDisconnect resets connections at any moment. That's not an error.
+// TestClientsThatDisconnect resets connections at random points in a request. The gateway must not treat that as an
+// error.
 func TestClientsThatDisconnect(t *testing.T) {
 	t.Parallel()
 	s := newTarget(t)
@@ -199,8 +200,8 @@ func TestClientsThatDisconnect(t *testing.T) {
 
 var mutations = flag.Int("mutations", 1000, "number of requests that TestMutatedRequests sends")
 
-// TestMutatedRequests sends random changes of the raw cases. Their responses can't be predicted, but
-// there must be one, in our format, and never a 5xx.
+// TestMutatedRequests sends random mutations of the raw test cases. The exact responses are unpredictable, but there
+// must be one, in the gateway's format, and never a 5xx.
 func TestMutatedRequests(t *testing.T) {
 	t.Parallel()
 	s := newTarget(t)
@@ -221,7 +222,7 @@ func TestMutatedRequests(t *testing.T) {
 			}
 		})
 	}
-	tokenAsRequestID := regexp.MustCompile(`(?i)request-id[^\n]*` + s.owner.String()) // the logs have to show that one
+	tokenAsRequestID := regexp.MustCompile(`(?i)request-id[^\n]*` + s.owner.String()) // a lock token sent as a request ID would legitimately be logged
 	for range *mutations {
 		if text := mutate(seeds[rand.IntN(len(seeds))]); !tokenAsRequestID.MatchString(text) {
 			work <- text
@@ -242,12 +243,12 @@ func (s *target) sendAll(text string) error {
 	_ = conn.(*net.TCPConn).CloseWrite() //nolint:errcheck // a TCP connection
 	responses, err := io.ReadAll(conn)
 	if strings.HasPrefix(text, http.MethodHead+" ") && !errors.Is(err, os.ErrDeadlineExceeded) {
-		return nil // its responses can't be parsed as if they had bodies
+		return nil // checkResponses expects bodies, which HEAD responses don't have
 	}
 	return s.checkResponses(responses, err)
 }
 
-// mutate changes a text in one to four places.
+// mutate makes one to four random changes to text.
 func mutate(text string) string {
 	b := []byte(text)
 	for range 1 + rand.IntN(4) {

@@ -1,9 +1,10 @@
-// Package e2e tests the built gateway as users run it: over HTTP, with real files and real servers. Tests of the other
-// packages cover the details; here is what only the whole program can show, and one case of everything else.
+// Package e2e tests the gateway binary the way users run it: over HTTP, with real files and real servers. The other
+// packages' tests cover the details. This package covers what only the whole program can show, plus one case for every
+// other feature.
 //
 // This is the main suite. docs/development/testing.md lists the others, and package harness shows how to write a test.
 //
-// A scenario that takes more than a few seconds begins with testkit.Long(t), and then t.Parallel if it mostly waits.
+// A scenario that takes more than a few seconds begins with testkit.Long(t), followed by t.Parallel if it mostly waits.
 // `make test-long` runs those; to run one, use TEST_LONG=1 go test -run NAME.
 package e2e
 
@@ -15,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// closeChromium ends the browser, if a test has started it.
+// closeChromium closes the browser, if a test started it.
 var closeChromium = func() {}
 
 func TestMain(m *testing.M) {

@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// startWithOwnFiles starts a gateway with a secret file that has no final line break, and an empty policy file.
+// startWithOwnFiles starts a gateway with an empty policy file and a secret file that has no trailing newline.
 func startWithOwnFiles(t *testing.T, store, secret string) *harness.Gateway {
 	t.Helper()
 	return harness.Start(t, harness.Settings{
@@ -32,7 +32,8 @@ func reloadWith(t *testing.T, g *harness.Gateway, setting, text string) {
 	g.Signal(syscall.SIGHUP)
 }
 
-// untilCodes waits until the notices of a severity have exactly these codes, apart from warnings about the settings.
+// untilCodes waits until the notices of the given severity have exactly the wanted codes, ignoring warnings about
+// settings.
 func untilCodes(t *testing.T, g *harness.Gateway, severity health.Severity, want ...string) {
 	t.Helper()
 	testkit.Eventually(t, fmt.Sprintf("the %s notices %q", severity, want), func() bool {
@@ -41,7 +42,7 @@ func untilCodes(t *testing.T, g *harness.Gateway, severity health.Severity, want
 	})
 }
 
-func TestStatus_FindsAChangeThatMissedAGateway(t *testing.T) {
+func TestStatus_ReportsGatewayThatMissedAChange(t *testing.T) {
 	t.Parallel()
 	store := harness.StartRedis(t).URL()
 	old := harness.NewSecret()
@@ -63,7 +64,7 @@ func TestStatus_FindsAChangeThatMissedAGateway(t *testing.T) {
 	}
 }
 
-func TestStatus_FollowsMistakesInTheSecretFile(t *testing.T) {
+func TestStatus_ReportsSecretFileMistakesUntilFixed(t *testing.T) {
 	t.Parallel()
 	const setting = "GATEWAY_JWT_SECRET_FILE"
 	old := harness.NewSecret()
@@ -78,7 +79,7 @@ func TestStatus_FollowsMistakesInTheSecretFile(t *testing.T) {
 	untilCodes(t, g, health.Critical, "secrets_joined")
 	client.Read("job").Free()
 
-	// The manual's command has to work on a file without a final line break.
+	// The manual's command has to work on a file with no trailing newline.
 	harness.Rewrite(t, g.Settings[setting], old)
 	section := fixture.PageSection(t, harness.RepoPath("docs/keys.md"), "Replace the secret")
 	_, command, _ := strings.Cut(harness.ReadFile(t, section), "```sh\n")

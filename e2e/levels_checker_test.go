@@ -23,100 +23,100 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-var levelsSeed = flag.Uint64("levels-seed", 1, "the seed from which TestLevels_AdmitTheirLimitAndNoMore draws its limits and streams")
+var levelsSeed = flag.Uint64("levels-seed", 1, "random seed for the limits and streams in TestLevels_AdmitTheirLimitAndNoMore")
 
 const (
 	estimatedTokens = 100
-	mostTokens      = 300
+	maxChatTokens   = 300
 	bucketPeriod    = 5 * time.Second
 	bucketPermits   = 3 // the concurrent_requests of the customer with a bucket
 )
 
-// TestLevels_AdmitTheirLimitAndNoMore judges concurrent_requests and a token bucket by what a streaming API has seen. Its
-// customers always want more than they may have, a third of their streams are abandoned, and a worker holds a lock meanwhile.
-// The crowds judge the other direction: a customer can use the permits that it has.
+// TestLevels_AdmitTheirLimitAndNoMore checks concurrent_requests and a token bucket against what a streaming API
+// observes. The customers always ask for more than their limits allow and abandon a third of their streams, while a
+// worker holds a lock. The "crowds" subtests check the converse: a customer can use the permits it has.
 func TestLevels_AdmitTheirLimitAndNoMore(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	scenes := harness.Together(t)
-	defer scenes.Wait()
+	scenarios := harness.Together(t)
+	defer scenarios.Wait()
 
-	scenes.Run("a cluster", func(t *testing.T) {
-		m := openChatModel(t, rand.NewPCG(*levelsSeed, 45), harness.Settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"}, 2)
+	scenarios.Run("a cluster", func(t *testing.T) {
+		m := startChatModel(t, rand.NewPCG(*levelsSeed, 45), harness.Settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"}, 2)
 		m.play(func() {})
 	})
-	scenes.Run("the local store", func(t *testing.T) {
-		openChatModel(t, rand.NewPCG(*levelsSeed, 51), harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1).play(func() {})
+	scenarios.Run("the local store", func(t *testing.T) {
+		startChatModel(t, rand.NewPCG(*levelsSeed, 51), harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1).play(func() {})
 	})
-	scenes.Run("a killed gateway", func(t *testing.T) {
-		m := openChatModel(t, rand.NewPCG(*levelsSeed, 52), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2)
+	scenarios.Run("a killed gateway", func(t *testing.T) {
+		m := startChatModel(t, rand.NewPCG(*levelsSeed, 52), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2)
 		m.play(m.killGateway)
 	})
-	scenes.Run("Redis restarts", func(t *testing.T) {
+	scenarios.Run("Redis restarts", func(t *testing.T) {
 		server := redistest.Start(t)
-		m := openChatModel(t, rand.NewPCG(*levelsSeed, 50), harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
+		m := startChatModel(t, rand.NewPCG(*levelsSeed, 50), harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
 		m.play(m.failingRedis(server.Kill, func() { server.Restart(t) }))
 	})
-	scenes.Run("Redis stalls", func(t *testing.T) {
+	scenarios.Run("Redis stalls", func(t *testing.T) {
 		server := harness.StartRedis(t)
-		m := openChatModel(t, rand.NewPCG(*levelsSeed, 48), harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
+		m := startChatModel(t, rand.NewPCG(*levelsSeed, 48), harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
 		m.play(m.failingRedis(func() { server.Signal(t, syscall.SIGSTOP) }, func() { server.Signal(t, syscall.SIGCONT) }))
 	})
 
-	// Crowds cost CPU time, so they come one after another.
-	scenes.Run("crowds", func(t *testing.T) {
+	// These subtests are CPU-intensive, so they run sequentially.
+	scenarios.Run("crowds", func(t *testing.T) {
 		t.Run("the local store", func(t *testing.T) {
-			judgeCrowds(t, rand.NewPCG(*levelsSeed, 58), harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1, leastPermitUse)
+			checkPermitCrowds(t, rand.NewPCG(*levelsSeed, 58), harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1, minPermitUse)
 		})
 		t.Run("PostgreSQL", func(t *testing.T) {
-			judgeCrowds(t, rand.NewPCG(*levelsSeed, 53), harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1, leastPermitUse)
+			checkPermitCrowds(t, rand.NewPCG(*levelsSeed, 53), harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1, minPermitUse)
 		})
 		t.Run("Redis, one gateway", func(t *testing.T) {
-			judgeCrowds(t, rand.NewPCG(*levelsSeed, 61), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 1, leastPermitUseOnRedis)
+			checkPermitCrowds(t, rand.NewPCG(*levelsSeed, 61), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 1, minPermitUseOnRedis)
 		})
 		t.Run("Redis, two gateways", func(t *testing.T) {
-			judgeCrowds(t, rand.NewPCG(*levelsSeed, 62), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2, leastPermitUse)
+			checkPermitCrowds(t, rand.NewPCG(*levelsSeed, 62), harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2, minPermitUse)
 		})
 	})
 }
 
-// chatModel is an API that streams tokens, and names their number last.
+// chatModel is an API that streams tokens and reports the token count at the end.
 type chatModel struct {
 	t         *testing.T
 	random    *rand.Rand
 	gateways  []*harness.Gateway
-	byPermits *prompter // its concurrent_requests is what holds it back
-	byBucket  *prompter // its bucket is
-	bucket    int64     // the size of that
+	byPermits *chatCustomer // the customer limited by concurrent_requests
+	byBucket  *chatCustomer // the customer limited by its token bucket
+	bucket    int64         // size of that bucket
 	closed    chan struct{}
 
-	mu     sync.Mutex       // also guards the prompters
+	mu     sync.Mutex       // also guards both customers
 	killed *harness.Gateway // may be nil
-	faults []timeSpan       // times in which Redis was failing, or healing
+	faults []timeSpan       // periods when Redis was failing or recovering
 }
 
-// prompter is a customer of the model.
-type prompter struct {
+// chatCustomer is a customer of the model.
+type chatCustomer struct {
 	project uuid.UUID
 	permits int
 	clients []*harness.Client
 
 	running  int
 	arrivals []arrival
-	tokens   int64 // of all streams that have reached their end
+	tokens   int64 // total for all completed streams
 }
 
 // arrival is a request at the API.
 type arrival struct {
 	at      time.Time
-	running int // the customer's requests at the API, with this one
+	running int // the customer's in-flight requests, including this one
 	tokens  int64
 }
 
-func openChatModel(t *testing.T, source rand.Source, s harness.Settings, gateways int) *chatModel {
+func startChatModel(t *testing.T, source rand.Source, s harness.Settings, gateways int) *chatModel {
 	m := &chatModel{t: t, random: rand.New(source), closed: make(chan struct{})}
-	m.byPermits = &prompter{project: uuid.New(), permits: 3 + m.random.IntN(3)}
-	m.byBucket = &prompter{project: uuid.New(), permits: bucketPermits}
+	m.byPermits = &chatCustomer{project: uuid.New(), permits: 3 + m.random.IntN(3)}
+	m.byBucket = &chatCustomer{project: uuid.New(), permits: bucketPermits}
 	m.bucket = 1000 + m.random.Int64N(500)
 
 	api := httptest.NewServer(m)
@@ -133,7 +133,7 @@ projects:
 	for range gateways {
 		g := harness.Start(t, s)
 		m.gateways = append(m.gateways, g)
-		for _, p := range []*prompter{m.byPermits, m.byBucket} {
+		for _, p := range []*chatCustomer{m.byPermits, m.byBucket} {
 			p.clients = append(p.clients, g.Client(t, p.project))
 		}
 	}
@@ -178,7 +178,7 @@ func (m *chatModel) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // prompt sends one request after another, until the model closes.
-func (m *chatModel) prompt(p *prompter, random *rand.Rand, durations []time.Duration) {
+func (m *chatModel) prompt(p *chatCustomer, random *rand.Rand, durations []time.Duration) {
 	for {
 		select {
 		case <-m.closed:
@@ -187,7 +187,7 @@ func (m *chatModel) prompt(p *prompter, random *rand.Rand, durations []time.Dura
 		}
 
 		c := oneOf(random, p.clients...)
-		path := fmt.Sprintf("/chat?tokens=%d&takes=%v", 1+random.IntN(mostTokens), oneOf(random, durations...))
+		path := fmt.Sprintf("/chat?tokens=%d&takes=%v", 1+random.IntN(maxChatTokens), oneOf(random, durations...))
 		request, _ := c.HTTPRequest(harness.Get(path))
 		response, err := c.HTTP.Do(request)
 		if err != nil { // the gateway was killed
@@ -204,13 +204,13 @@ func (m *chatModel) prompt(p *prompter, random *rand.Rand, durations []time.Dura
 	}
 }
 
-// killGateway kills the first gateway. The requests that it has cancel themselves at the API.
+// killGateway kills the first gateway, which cancels its in-flight requests at the API.
 func (m *chatModel) killGateway() {
 	m.update(func() { m.killed = m.gateways[0] })
 	m.gateways[0].Kill()
 }
 
-// failingRedis returns a fault that lasts for some seconds.
+// failingRedis returns a fault that calls fail, waits a few seconds, and then calls heal.
 func (m *chatModel) failingRedis(fail, heal func()) func() {
 	return func() {
 		began := time.Now()
@@ -221,7 +221,7 @@ func (m *chatModel) failingRedis(fail, heal func()) func() {
 	}
 }
 
-// play lets the customers work before and after a fault, and then judges what the API has seen.
+// play runs the customers' traffic before and after a fault, then checks what the API observed.
 func (m *chatModel) play(fault func()) {
 	worker := m.gateways[len(m.gateways)-1].Client(m.t, m.byPermits.project)
 	token := uuid.New()
@@ -259,19 +259,19 @@ func (m *chatModel) play(fault func()) {
 	stop()
 
 	worker.Renew("job", token, 300).Want(http.StatusOK, "")
-	m.judge(healed)
+	m.check(healed)
 }
 
-func (m *chatModel) judge(healed time.Time) {
+func (m *chatModel) check(healed time.Time) {
 	testkit.Eventually(m.t, "the abandoned streams have ended", func() (isIdle bool) {
 		m.update(func() { isIdle = m.byPermits.running+m.byBucket.running == 0 })
 		return isIdle
 	})
 
-	excuses := slices.Concat(m.faults, suspensionsOf(m.gateways))
-	m.judgePermits(m.byPermits, excuses)
-	m.judgePermits(m.byBucket, excuses)
-	m.judgeBucket(excuses, healed)
+	exemptions := slices.Concat(m.faults, suspensionsOf(m.gateways))
+	m.checkPermits(m.byPermits, exemptions)
+	m.checkPermits(m.byBucket, exemptions)
+	m.checkBucket(exemptions, healed)
 
 	if m.killed == nil { // a killed gateway loses its last usage
 		want := fmt.Sprint(map[uuid.UUID]int64{m.byPermits.project: m.byPermits.tokens, m.byBucket.project: m.byBucket.tokens})
@@ -285,46 +285,48 @@ func (m *chatModel) judge(healed time.Time) {
 	}
 }
 
-func isExcused(at time.Time, excuses []timeSpan) bool {
-	return slices.ContainsFunc(excuses, func(s timeSpan) bool { return s.has(at) })
+func isExcused(at time.Time, exemptions []timeSpan) bool {
+	return slices.ContainsFunc(exemptions, func(s timeSpan) bool { return s.has(at) })
 }
 
-// judgePermits allows each gateway the whole limit while Redis doesn't count, and never more.
-func (m *chatModel) judgePermits(p *prompter, excuses []timeSpan) {
+// checkPermits checks that the customer never exceeded its limit. While Redis isn't counting, each gateway may admit up
+// to the full limit.
+func (m *chatModel) checkPermits(p *chatCustomer, exemptions []timeSpan) {
 	most := 0
 	for _, a := range p.arrivals {
 		allowed := p.permits
-		if isExcused(a.at, excuses) {
+		if isExcused(a.at, exemptions) {
 			allowed *= len(m.gateways)
 		}
 		if a.running > allowed {
-			m.t.Errorf("at %v, the API had %d requests of a customer with a limit of %d; that is allowed only in %v", a.at, a.running, p.permits, excuses)
+			m.t.Errorf("at %v, the API had %d requests of a customer with a limit of %d; exempt periods: %v", a.at, a.running, p.permits, exemptions)
 			return
 		}
 		most = max(most, a.running)
 	}
-	m.t.Logf("a limit of %d: %d requests, and at most %d at once", p.permits, len(p.arrivals), most)
+	m.t.Logf("a limit of %d: %d requests, and at most %d concurrent", p.permits, len(p.arrivals), most)
 }
 
-// judgeBucket compares the tokens of each span without an excuse with what the bucket had to give.
-func (m *chatModel) judgeBucket(excuses []timeSpan, healed time.Time) {
-	// The bucket admits a request by its estimate. So the true tokens of the last ones come on top, and so do the refunds for
-	// those that were running when the span began.
-	const unknown = bucketPermits * (mostTokens + estimatedTokens)
+// checkBucket compares the tokens requested in every interval outside the exempt periods with what the bucket could
+// supply.
+func (m *chatModel) checkBucket(exemptions []timeSpan, healed time.Time) {
+	// The bucket admits requests based on estimates. So allow extra for the actual tokens of the last requests in an
+	// interval, and for refunds to requests that were in flight when it began.
+	const unknown = bucketPermits * (maxChatTokens + estimatedTokens)
 	refill := func(span time.Duration) int64 { return m.bucket * int64(span) / int64(bucketPeriod) }
 
 	arrivals := m.byBucket.arrivals
 	for first := range arrivals {
 		var tokens int64
 		for _, a := range arrivals[first:] {
-			if isExcused(a.at, excuses) {
+			if isExcused(a.at, exemptions) {
 				break
 			}
 
 			tokens += a.tokens
 			span := a.at.Sub(arrivals[first].at)
 			if tokens > m.bucket+refill(span)+unknown {
-				m.t.Errorf("in the %v until %v, the API got requests for %d tokens, although the bucket has %d in %v", span, a.at, tokens, m.bucket, bucketPeriod)
+				m.t.Errorf("in the %v until %v, the API got requests for %d tokens, although the bucket allows %d per %v", span, a.at, tokens, m.bucket, bucketPeriod)
 				return
 			}
 		}

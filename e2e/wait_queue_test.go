@@ -24,8 +24,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// lineStores return the settings for a store, and for the same one from further away.
-var lineStores = map[string]func(*testing.T) (near, far harness.Settings){
+// queueStores holds functions that start a store and return two sets of settings for it: direct (near), and with added
+// latency where possible (far).
+var queueStores = map[string]func(*testing.T) (near, far harness.Settings){
 	"redis": func(t *testing.T) (near, far harness.Settings) {
 		server := harness.StartRedis(t)
 		return harness.Settings{"GATEWAY_STORE": server.URL()}, harness.Settings{"GATEWAY_STORE": "redis://" + delayed(t, server.Addr)}
@@ -44,14 +45,15 @@ var lineStores = map[string]func(*testing.T) (near, far harness.Settings){
 	},
 }
 
-// delayed returns an address at which a server is 1.5 ms further away.
+// delayed returns the address of a relay to server that adds 1.5 ms of latency.
 func delayed(t *testing.T, server string) string {
 	return relay.Distant(t, server, 1500*time.Microsecond)
 }
 
-// eachLineStore runs a test with three gateways on each store. The last one is further from it, where a relay can do that.
-func eachLineStore(t *testing.T, limit int, test func(t *testing.T, clients []*harness.Client)) {
-	for name, open := range lineStores {
+// eachQueueStore runs test on each store with three gateways. The last gateway has added latency if the store can be
+// reached through a relay.
+func eachQueueStore(t *testing.T, limit int, test func(t *testing.T, clients []*harness.Client)) {
+	for name, open := range queueStores {
 		t.Run(name, func(t *testing.T) {
 			project, secret := uuid.New(), harness.NewSecret()
 			near, far := open(t)
@@ -66,7 +68,7 @@ func eachLineStore(t *testing.T, limit int, test func(t *testing.T, clients []*h
 	}
 }
 
-// waitForLock repeats an acquire until it has the lock, or the gateway is gone.
+// waitForLock retries an acquire until it gets the lock or the gateway is gone.
 func waitForLock(c *harness.Client, key string, token uuid.UUID) (granted bool) {
 	for {
 		r, err := c.Send(harness.Acquire(key, token, 600).With("Prefer", "wait=25"))
@@ -76,16 +78,16 @@ func waitForLock(c *harness.Client, key string, token uuid.UUID) (granted bool) 
 	}
 }
 
-func TestLines_EqualTurns(t *testing.T) {
+func TestWaitingLines_ServeWorkersEqually(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	eachLineStore(t, 1_000_000, func(t *testing.T, clients []*harness.Client) {
+	eachQueueStore(t, 1_000_000, func(t *testing.T, clients []*harness.Client) {
 		const workers, total = 6, 240
 		first := uuid.New()
 		clients[0].Acquire("key", first, 600).Granted(http.StatusCreated)
 		var taken atomic.Int64
 		takeTurn := func(c *harness.Client, token uuid.UUID) (isCounted bool) {
-			defer c.Release("key", token) // also after a failure, or the others would wait for the whole TTL
+			defer c.Release("key", token) // even after a failure, or the others would wait for the whole TTL
 			if taken.Add(1) > total || t.Failed() {
 				return false
 			}
@@ -107,13 +109,13 @@ func TestLines_EqualTurns(t *testing.T) {
 		clients[0].Release("key", first)
 		all.Wait()
 		if slices.Min(turns) < total/workers*9/10 {
-			t.Errorf("the turns aren't equal: %v", turns)
+			t.Errorf("grants per worker: got %v, want each to get at least 90%% of an equal share", turns)
 		}
 	})
 }
 
-// queueUp lets clients line up one after the other, at all gateways in turn. If its gateway goes away, a client moves to the
-// first. The function that it returns releases the lock, and checks the order.
+// queueUp queues count waiters one after another, rotating through the gateways. A waiter whose gateway stops moves to
+// the first gateway. The returned function releases the lock and checks the order in which the waiters get it.
 func queueUp(t *testing.T, clients []*harness.Client, count int) (serve func()) {
 	first := uuid.New()
 	clients[0].Acquire("key", first, 600).Granted(http.StatusCreated)
@@ -129,7 +131,7 @@ func queueUp(t *testing.T, clients []*harness.Client, count int) (serve func()) 
 		clients[0].UntilWaiting("key", i+1)
 	}
 	return func() {
-		time.Sleep(3 * time.Second) // a gateway that is gone no longer counts
+		time.Sleep(3 * time.Second) // until the store no longer considers a stopped gateway alive
 		clients[0].UntilWaiting("key", count)
 		clients[0].Release("key", first).Want(http.StatusNoContent, "")
 		all.Wait()
@@ -139,15 +141,15 @@ func queueUp(t *testing.T, clients []*harness.Client, count int) (serve func()) 
 			order = append(order, i)
 		}
 		if len(order) != count || !slices.IsSorted(order) {
-			t.Errorf("served in the order %v", order)
+			t.Errorf("waiters got the lock in the order %v, want all %d in arrival order", order, count)
 		}
 	}
 }
 
-func TestLines_OrderSurvivesTheEndOfGateways(t *testing.T) {
+func TestWaitingLines_OrderSurvivesGatewayCrashAndShutdown(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	eachLineStore(t, 1_000_000, func(t *testing.T, clients []*harness.Client) {
+	eachQueueStore(t, 1_000_000, func(t *testing.T, clients []*harness.Client) {
 		serve := queueUp(t, clients, 12)
 		clients[1].Gateway.Kill()
 		clients[2].Gateway.Stop()
@@ -155,7 +157,7 @@ func TestLines_OrderSurvivesTheEndOfGateways(t *testing.T) {
 	})
 }
 
-func TestLines_OrderSurvivesFlushAll(t *testing.T) {
+func TestWaitingLines_OrderSurvivesFlushAll(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	project, server := uuid.New(), harness.StartRedis(t)
@@ -171,11 +173,12 @@ func TestLines_OrderSurvivesFlushAll(t *testing.T) {
 	serve()
 }
 
-// TestLines_ThousandWaitersGoAway needs the processors: the whole crowd has to join the line before the first wait ends.
-func TestLines_ThousandWaitersGoAway(t *testing.T) {
+// This test doesn't run in parallel because it needs the CPU: all the waiters must join the queue before the first wait
+// times out.
+func TestWaitingLines_ThousandDepartedWaitersDoNotStallLock(t *testing.T) {
 	testkit.Long(t)
 	const crowd = 1000
-	eachLineStore(t, 1_000_000, func(t *testing.T, clients []*harness.Client) {
+	eachQueueStore(t, 1_000_000, func(t *testing.T, clients []*harness.Client) {
 		for _, how := range []string{"disconnected", "killed"} {
 			first, c := uuid.New(), clients[1]
 			clients[0].Acquire(how, first, 600).Granted(http.StatusCreated)
@@ -201,35 +204,36 @@ func TestLines_ThousandWaitersGoAway(t *testing.T) {
 			}
 			clients[0].Release(how, first).Want(http.StatusNoContent, "")
 
-			// If each of the crowd kept the lock reserved for its second, this would take a quarter of an hour.
-			testkit.Eventually(t, "the next one has its response", func() bool { return len(granted) > 0 })
+			// If the lock were reserved for one second for each departed waiter, this would take a quarter of an hour.
+			testkit.Eventually(t, "the remaining waiter gets a response", func() bool { return len(granted) > 0 })
 			if !<-granted {
-				t.Errorf("%s: the next one didn't get the lock", how)
+				t.Errorf("%s: the remaining waiter didn't get the lock", how)
 			}
 
-			// A dead gateway counts for two more seconds, in which up to three of its waiters get a reservation.
-			const ownAndOfTheDead = 1 + 3
-			if reserved := reservationCount(t, clients[0].Gateway) - reservedBefore; how == "killed" && reserved > ownAndOfTheDead {
-				t.Errorf("the lock was reserved %d times after the gateway had died", reserved)
+			// A dead gateway is considered alive for two more seconds, during which up to three of its waiters get a
+			// reservation. The remaining waiter gets one too.
+			const maxReservations = 1 + 3
+			if reserved := reservationCount(t, clients[0].Gateway) - reservedBefore; how == "killed" && reserved > maxReservations {
+				t.Errorf("the lock was reserved %d times after the gateway died, want at most %d", reserved, maxReservations)
 			}
 		}
 	})
 }
 
-// reservationCount returns how often the gateway has kept a free lock for a waiter.
+// reservationCount returns how many times the gateway has reserved a free lock for a waiter.
 func reservationCount(t *testing.T, g *harness.Gateway) int {
 	t.Helper()
 	_, metrics := g.AdminGet("/metrics")
 	match := regexp.MustCompile(`(?m)^gateway_lock_reservations_total (\d+)$`).FindStringSubmatch(metrics)
 	if match == nil {
-		t.Fatalf("no metric of reservations: %.200s", metrics)
+		t.Fatalf("the metrics lack gateway_lock_reservations_total: %.200s", metrics)
 	}
-	count, _ := strconv.Atoi(match[1]) // digits
+	count, _ := strconv.Atoi(match[1]) // the pattern matches only digits
 	return count
 }
 
-// TestLines_StandbysLeaveTheQuota takes five minutes. Each standby sends its requests to the gateways in turn.
-func TestLines_StandbysLeaveTheQuota(t *testing.T) {
+// This test takes five minutes. Each standby rotates its requests across the gateways.
+func TestWaitingLines_StandbysDoNotUseUpQuota(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	const standbys = 300
@@ -255,9 +259,9 @@ func TestLines_StandbysLeaveTheQuota(t *testing.T) {
 	defer all.Wait()
 	defer stop()
 
-	time.Sleep(time.Minute) // the first request of each standby counts
+	time.Sleep(time.Minute) // each standby's first request counts against the quota
 	last := clients[0].Read("other").Want(http.StatusOK, "").Quota()
-	counted := 0 // requests of standbys
+	counted := 0 // standby requests counted against the quota
 	for i := range 240 {
 		time.Sleep(time.Second)
 		next := clients[i%2].Read("other").Want(http.StatusOK, "").Quota()
@@ -268,10 +272,10 @@ func TestLines_StandbysLeaveTheQuota(t *testing.T) {
 		last = next
 	}
 
-	// They have sent about 3,000 requests. One counts if a busy machine delays it by five seconds, and that can
-	// happen to all standbys at once.
+	// The standbys have sent about 3,000 requests. A request counts against the quota if a busy machine delays it by
+	// five seconds, which can happen to all the standbys at the same time.
 	if counted > standbys {
-		t.Errorf("%d requests of standbys were counted", counted)
+		t.Errorf("%d standby requests counted against the quota, want at most %d", counted, standbys)
 	}
 
 	clients[0].UntilWaiting("leader", standbys)

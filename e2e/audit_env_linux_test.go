@@ -25,113 +25,113 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// office is a gateway with an API, and with clients that do everything that the audit log's promise covers. The API and
-// the clients keep a tally of the requests that have had an effect.
-type office struct {
+// auditEnv is a gateway, an API, and clients that send every kind of request covered by the audit log's guarantee. The
+// API and the clients keep a tally of the requests that had an effect.
+type auditEnv struct {
 	t         *testing.T
 	random    *rand.Rand
 	gateway   *harness.Gateway
 	isGuarded bool // true if the gateway is embedded in an app, whose guarded handler calls the API
 	logPath   string
-	logStart  int64 // where the lines begin in the file at logPath
+	logStart  int64 // offset of the first line in the file at logPath
 
 	http             *http.Client
 	key, managersKey string
 	endClients       func()
-	refused          atomic.Int64 // number of responses with 503
+	refused          atomic.Int64 // number of 503 responses
 
 	mu      sync.Mutex
-	effects map[string]string // what each request has done, by its id
+	effects map[string]string // the effect of each request, by request ID
 }
 
-// What a request asks the office's API to do.
+// Values of the X-Do header, which tells the API how to respond.
 const (
 	apiHangs   = "hang"   // never respond
 	apiStreams = "stream" // send a body that never ends
-	apiDawdles = "dawdle" // respond after a moment
+	apiDelays  = "dawdle" // respond after a moment
 )
 
-// newOffice returns an office whose gateway isn't started yet. Its log is a file.
-func newOffice(t *testing.T, seed uint64, isGuarded bool) *office {
-	o := &office{
+// newAuditEnv returns an auditEnv whose gateway logs to a file. It doesn't start the gateway.
+func newAuditEnv(t *testing.T, seed uint64, isGuarded bool) *auditEnv {
+	e := &auditEnv{
 		t: t, random: rand.New(rand.NewPCG(seed, 1)), isGuarded: isGuarded, logPath: filepath.Join(t.TempDir(), "audit.jsonl"),
 		http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64, ExpectContinueTimeout: harness.MaxWait}}, effects: map[string]string{},
 	}
-	api := httptest.NewServer(o)
+	api := httptest.NewServer(e)
 	t.Cleanup(api.Close)
 
 	project := uuid.New()
-	o.gateway = harness.New(t, harness.Settings{
-		"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_AUDIT_LOG": o.logPath, "GATEWAY_AUDIT_FORWARDED": []string{"errors", "all"}[o.random.IntN(2)],
+	e.gateway = harness.New(t, harness.Settings{
+		"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_AUDIT_LOG": e.logPath, "GATEWAY_AUDIT_FORWARDED": []string{"errors", "all"}[e.random.IntN(2)],
 		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_TIMEOUT": "10m", "GATEWAY_SHUTDOWN_TIMEOUT": "500ms",
 		"GATEWAY_REGISTRY": "bolt://" + filepath.Join(t.TempDir(), "registry.db"), "GATEWAY_REGISTRY_MANAGERS": project.String(),
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "default: {locks_per_minute: 1000000}\nroutes: {/: {auth: required}, /open: {auth: off}}"),
 		guardedAPI:            api.URL,
 	})
 
-	o.key = o.gateway.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project})
-	o.managersKey = o.gateway.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "signup", Permissions: []string{"registry.manage"}})
-	return o
+	e.key = e.gateway.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project})
+	e.managersKey = e.gateway.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "signup", Permissions: []string{"registry.manage"}})
+	return e
 }
 
-// open starts the gateway and the clients, and waits until they have been at work for a while.
-func (o *office) open() {
-	if o.isGuarded {
-		o.gateway.Run(asHost)
+// open starts the gateway and the clients, and waits until they have been running for a while.
+func (e *auditEnv) open() {
+	if e.isGuarded {
+		e.gateway.Run(asHost)
 	} else {
-		o.gateway.Run()
+		e.gateway.Run()
 	}
 
-	ctx, cancel := context.WithCancel(o.t.Context())
+	ctx, cancel := context.WithCancel(e.t.Context())
 	var clients sync.WaitGroup
-	o.endClients = func() { cancel(); clients.Wait() }
-	o.t.Cleanup(o.endClients)
+	e.endClients = func() { cancel(); clients.Wait() }
+	e.t.Cleanup(e.endClients)
 
-	url := o.gateway.URL
+	url := e.gateway.URL
 	for range 8 {
-		w := worker{office: o, ctx: ctx, url: url, random: rand.New(rand.NewPCG(o.random.Uint64(), 1))}
+		w := worker{auditEnv: e, ctx: ctx, url: url, random: rand.New(rand.NewPCG(e.random.Uint64(), 1))}
 		clients.Go(w.work)
 	}
 
-	// These requests are still in flight at the end. There are too few streams for a flood.
-	inFlight := map[string]int{apiHangs: 10 + o.random.IntN(60), apiStreams: 2 + o.random.IntN(3)}
-	before := o.count(apiHangs) + o.count(apiStreams)
+	// These requests stay in flight until the end. There are too few streams to count as a flood.
+	inFlight := map[string]int{apiHangs: 10 + e.random.IntN(60), apiStreams: 2 + e.random.IntN(3)}
+	before := e.count(apiHangs) + e.count(apiStreams)
 	for do, count := range inFlight {
 		for range count {
-			clients.Go(func() { worker{office: o, ctx: ctx, url: url}.stayInFlight(do) })
+			clients.Go(func() { worker{auditEnv: e, ctx: ctx, url: url}.stayInFlight(do) })
 		}
 	}
 
-	testkit.Eventually(o.t, "the slow requests are at the API", func() bool {
-		return o.count(apiHangs)+o.count(apiStreams) == before+inFlight[apiHangs]+inFlight[apiStreams]
+	testkit.Eventually(e.t, "the slow requests have reached the API", func() bool {
+		return e.count(apiHangs)+e.count(apiStreams) == before+inFlight[apiHangs]+inFlight[apiStreams]
 	})
 	for _, effect := range []string{"an acquire", "a waiting acquire", "a force release", "a fenced request", "an upload", "a registry call"} {
-		testkit.Eventually(o.t, effect+" has succeeded", func() bool { return o.count(effect) > 0 })
+		testkit.Eventually(e.t, effect+" has succeeded", func() bool { return e.count(effect) > 0 })
 	}
-	o.goOn()
+	e.runMoreRequests()
 }
 
-// goOn waits until the clients have had a random number of further effects, or many refusals.
-func (o *office) goOn() {
-	effects := len(o.tally()) + 200 + o.random.IntN(200)
-	refusals := o.refused.Load() + 50
-	testkit.Eventually(o.t, "the clients have gone on", func() bool { return len(o.tally()) >= effects || o.refused.Load() >= refusals })
+// runMoreRequests waits until a random number of additional requests have had an effect, or many have been refused.
+func (e *auditEnv) runMoreRequests() {
+	effects := len(e.tally()) + 200 + e.random.IntN(200)
+	refusals := e.refused.Load() + 50
+	testkit.Eventually(e.t, "the clients have sent more requests", func() bool { return len(e.tally()) >= effects || e.refused.Load() >= refusals })
 }
 
-func (o *office) note(id, effect string) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.effects[id] = effect
+func (e *auditEnv) record(id, effect string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.effects[id] = effect
 }
 
-func (o *office) tally() map[string]string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return maps.Clone(o.effects)
+func (e *auditEnv) tally() map[string]string {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return maps.Clone(e.effects)
 }
 
-func (o *office) count(effect string) (n int) {
-	for _, had := range o.tally() {
+func (e *auditEnv) count(effect string) (n int) {
+	for _, had := range e.tally() {
 		if had == effect {
 			n++
 		}
@@ -139,52 +139,52 @@ func (o *office) count(effect string) (n int) {
 	return n
 }
 
-// ServeHTTP is the API.
-func (o *office) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+// ServeHTTP implements the upstream API.
+func (e *auditEnv) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	do := r.Header.Get("X-Do")
-	o.note(r.Header.Get(harness.RequestIDHeader), do)
+	e.record(r.Header.Get(harness.RequestIDHeader), do)
 
 	switch do {
 	case apiHangs:
 		<-r.Context().Done()
 	case apiStreams:
-		for chunk := make([]byte, 64<<10); ; { // until the buffers on the way to the client are full
+		for chunk := make([]byte, 64<<10); ; { // blocks once the buffers between here and the client are full
 			if _, err := w.Write(chunk); err != nil {
 				return
 			}
 		}
-	case apiDawdles:
+	case apiDelays:
 		time.Sleep(20 * time.Millisecond)
 	}
 }
 
-// log returns all that the gateway has written to its audit log, also into rotated files.
-func (o *office) log() string {
-	if o.gateway.Settings["GATEWAY_AUDIT_LOG"] == "stdout" {
-		return o.gateway.Stdout.String()
+// log returns everything that the gateway has written to its audit log, including rotated files.
+func (e *auditEnv) log() string {
+	if e.gateway.Settings["GATEWAY_AUDIT_LOG"] == "stdout" {
+		return e.gateway.Stdout.String()
 	}
 
-	file, err := os.Open(o.logPath)
+	file, err := os.Open(e.logPath)
 	if err != nil {
-		o.t.Fatal(err)
+		e.t.Fatal(err)
 	}
 	defer file.Close() //nolint:errcheck // only read
 
 	var all strings.Builder
-	if _, err := io.Copy(&all, io.NewSectionReader(file, o.logStart, 1<<40)); err != nil {
-		o.t.Fatal(err)
+	if _, err := io.Copy(&all, io.NewSectionReader(file, e.logStart, 1<<40)); err != nil {
+		e.t.Fatal(err)
 	}
 
-	rotated, _ := filepath.Glob(o.logPath + "?*")
+	rotated, _ := filepath.Glob(e.logPath + "?*")
 	for _, path := range rotated {
-		all.WriteString("\n" + uncompressed(o.t, path))
+		all.WriteString("\n" + uncompressed(e.t, path))
 	}
 	return all.String()
 }
 
-// worker is a client of the office.
+// worker is one of an auditEnv's clients.
 type worker struct {
-	*office
+	*auditEnv
 	ctx    context.Context
 	url    string
 	random *rand.Rand
@@ -204,11 +204,11 @@ func (w worker) work() {
 			upload := harness.Request{Method: http.MethodPost, Path: "/orders", Body: strings.Repeat("x", 1<<w.random.IntN(16))}
 			w.send("", upload.With("Expect", "100-continue").With("X-Do", "an upload"))
 		case 4:
-			w.send("", harness.Get("/orders").With("X-Do", apiDawdles))
+			w.send("", harness.Get("/orders").With("X-Do", apiDelays))
 		default:
 			w.send("", harness.Get("/orders").With("X-Do", "a plain request"))
 		}
-		time.Sleep(20 * time.Millisecond) // other long tests run meanwhile, and have deadlines
+		time.Sleep(20 * time.Millisecond) // leave CPU time for concurrent long tests, which have deadlines
 	}
 }
 
@@ -228,11 +228,12 @@ func (w worker) useLock(effect string, take harness.Request) {
 	}
 }
 
-// send sends a request, and tallies its effect if it has one and succeeds. It returns the fencing token of a new lease.
+// send sends a request. If effect is set and the request succeeds, send records the effect and returns the fencing
+// token of the new lease, if any.
 func (w worker) send(effect string, r harness.Request) (fence string) {
 	id := uuid.NewString()
 	response, err := w.begin(r.With(harness.RequestIDHeader, id))
-	if err != nil { // the gateway has ended
+	if err != nil { // the gateway has exited
 		return ""
 	}
 	defer response.Body.Close() //nolint:errcheck // read to its end
@@ -242,13 +243,13 @@ func (w worker) send(effect string, r harness.Request) (fence string) {
 	case response.StatusCode == http.StatusServiceUnavailable:
 		w.refused.Add(1)
 	case response.StatusCode < http.StatusMultipleChoices && effect != "":
-		w.note(id, effect)
+		w.record(id, effect)
 		fence, _ = strconv.Unquote(response.Header.Get("ETag"))
 	}
 	return fence
 }
 
-// stayInFlight sends a request that doesn't end, and reads nothing of its response's body.
+// stayInFlight sends a request that never completes, and doesn't read the response body.
 func (w worker) stayInFlight(do string) {
 	if response, err := w.begin(harness.Get("/orders").With("X-Do", do).With(harness.RequestIDHeader, uuid.NewString())); err == nil {
 		<-w.ctx.Done()
