@@ -22,14 +22,14 @@ func TestStoreCopy_HoldersKeepTheirLeases(t *testing.T) {
 		g.Stop()
 		r := harness.Call(t, harness.Settings{"NEW_STORE": to}, "", "store", "copy", from, "env:NEW_STORE")
 		if r.Code != 0 || !strings.Contains(r.Stdout, "(leases: 1, projects: 1)") {
-			t.Fatalf("copying to %s: %+v", to, r)
+			t.Fatalf("store copy to %s: got %+v, want exit code 0 with one lease and one project copied", to, r)
 		}
 		g, from = harness.Start(t, harness.Settings{"GATEWAY_STORE": to}), to
 		c := g.Client(t, project)
 		c.Read("job").Shows(held)
 		c.Acquire("job", uuid.New(), 600).Want(http.StatusConflict, "lock_held")
 		if held = c.Renew("job", owner, 600).Granted(http.StatusOK); held.Token != token {
-			t.Fatalf("in %s the fencing token is %d, want %d", to, held.Token, token)
+			t.Fatalf("renewal after the copy to %s: got fencing token %d, want %d", to, held.Token, token)
 		}
 	}
 }

@@ -32,13 +32,13 @@ import (
 
 const tcpSection = "Several machines, behind a TCP load balancer"
 
-// tcpEdge is the manual's setup: two gateways with TLS, behind haproxy in TCP mode. Its API responds with the scheme and
-// the address that it was told.
+// tcpEdge is the setup from the manual: two gateways with TLS, behind haproxy in TCP mode. Its API echoes the forwarded
+// scheme and client address.
 type tcpEdge struct {
 	t        *testing.T
 	project  uuid.UUID
 	gateways []*harness.Gateway // not started yet
-	front    *harness.Gateway   // what clients see
+	front    *harness.Gateway   // the balancer's address, which clients connect to
 	config   string             // for haproxy
 	port80   string             // the balancer's address for plain HTTP
 	store    *redistest.Server
@@ -78,7 +78,7 @@ func newTCPEdge(t *testing.T) *tcpEdge {
 	return e
 }
 
-// startBalancer starts haproxy as its service does, so that SIGUSR2 reloads the file.
+// startBalancer starts haproxy in master-worker mode, like its system service, so that SIGUSR2 reloads the configuration.
 func (e *tcpEdge) startBalancer(path string) *exec.Cmd {
 	haproxy := exec.CommandContext(e.t.Context(), testkit.Program(e.t, "haproxy", "/usr/sbin"), "-W", "-db", "-f", path) //nolint:gosec // our own arguments
 	haproxy.Cancel = func() error { return haproxy.Process.Signal(syscall.SIGTERM) }
@@ -86,7 +86,7 @@ func (e *tcpEdge) startBalancer(path string) *exec.Cmd {
 	return haproxy
 }
 
-// reconnectFrom makes the client open a connection from a loopback address for each request.
+// reconnectFrom makes the client open a new connection from the given loopback address for each request.
 func reconnectFrom(c *harness.Client, ip string) *harness.Client {
 	transportOf(c.From(net.ParseIP(ip))).TLSClientConfig = &tls.Config{RootCAs: c.Gateway.Roots}
 	transportOf(c).DisableKeepAlives = true
@@ -114,26 +114,26 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 	for i := range 20 {
 		ip := fmt.Sprint("127.0.9.", 1+i)
 		if r := visitor(ip).Do(harness.Get("/").With("X-Forwarded-For", office)); r.Body != "https "+ip {
-			t.Errorf("from %s: %v; want the API to get https and that address", ip, r)
+			t.Errorf("request from %s: got %v; want the API to get https and that address", ip, r)
 		}
 	}
 	visitor(blocked).Do(harness.Get("/")).Want(http.StatusForbidden, "forbidden").Mentions(blocked)
 	visitor(worker).Do(harness.Get("/admin")).Want(http.StatusForbidden, "forbidden").Mentions(worker)
 	visitor(office).Do(harness.Get("/admin")).Want(http.StatusUnauthorized, "unauthorized")
 
-	// Only the balancer needs a header, and only at the public listener.
+	// Only the balancer must send a PROXY header, and only to the public listener.
 	one := e.gateways[0]
 	reconnectFrom(one.Client(t, e.project), worker).Read("key").Free()
 	if r, err := one.ClientWith(t, "").Send(harness.Get("/")); err == nil {
-		t.Errorf("from the balancer's address, without a header: %v; want a closed connection", r)
+		t.Errorf("from the balancer's address, without a PROXY header: got %v; want a closed connection", r)
 	}
 	check := harness.Connect(t, one.Via(one.AdminURL))
 	_, _ = io.WriteString(check, "PROXY TCP4 127.0.0.9 127.0.0.1 1 2\r\nGET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n")
 	if line, err := bufio.NewReader(check).ReadString('\n'); !strings.Contains(line, " 200 ") {
-		t.Errorf("a health check with a header got %q, %v; want 200", line, err)
+		t.Errorf("a health check with a PROXY header got %q, %v; want 200", line, err)
 	}
 
-	// A waiter that disconnects leaves the line.
+	// A waiter that disconnects leaves the queue.
 	holder, token := reconnectFrom(e.front.Client(t, e.project), worker), uuid.New()
 	holder.Acquire("key", token, 600).Granted(http.StatusCreated)
 	ctx, leave := context.WithCancel(t.Context())
@@ -153,7 +153,8 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 	holder.Release("key", token).Want(http.StatusNoContent, "")
 }
 
-// startWaiter lets a request wait for the lock "key". The channel gets its status, or is closed if it gets none.
+// startWaiter sends a request that waits for the lock "key". The channel receives the response status, or is closed if there
+// is no response.
 func startWaiter(ctx context.Context, t *testing.T, c *harness.Client) <-chan int {
 	request, err := c.HTTPRequest(harness.Acquire("key", uuid.New(), 60).With("Prefer", "wait=55"))
 	if err != nil {
@@ -178,7 +179,7 @@ func untilWaiting(t *testing.T, c *harness.Client, want bool) {
 	})
 }
 
-func TestOnlyProxy_SwitchingOverFailsNoRequest(t *testing.T) {
+func TestOnlyProxy_EnablesProxyProtocolWithoutDowntime(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	previous := harness.PreviousBinary(t)
@@ -211,7 +212,8 @@ func TestOnlyProxy_SwitchingOverFailsNoRequest(t *testing.T) {
 	e.restartWith(harness.Settings{"GATEWAY_PROXY_PROTOCOL_OPTIONAL": "false"})
 }
 
-// restartWith replaces the gateways with the one under test. It waits for each until the balancer uses it.
+// restartWith restarts each gateway with the binary under test and the changed settings, and waits until the balancer sends
+// it traffic.
 func (e *tcpEdge) restartWith(changes harness.Settings) {
 	for _, g := range e.gateways {
 		g.Stop()
@@ -222,7 +224,7 @@ func (e *tcpEdge) restartWith(changes harness.Settings) {
 	}
 }
 
-// holdAndCall renews a lock and calls the API until stop is called. It repeats no request, and fails the test if one fails.
+// holdAndCall renews a lock and calls the API until stop is called. It never retries, so any failed request fails the test.
 func holdAndCall(t *testing.T, c *harness.Client) (stop func()) {
 	key, token := uuid.NewString(), uuid.New()
 	c.Acquire(key, token, 30).Granted(http.StatusCreated)
@@ -234,7 +236,7 @@ func holdAndCall(t *testing.T, c *harness.Client) (stop func()) {
 		requests := []harness.Request{harness.Renew(key, token, 30), {Method: http.MethodPost, Path: "/", Body: "text"}, harness.Read(key)}
 		for i := 0; !stopped.Load(); i++ {
 			if r, err := c.Send(requests[i%len(requests)]); err != nil || r.Status != http.StatusOK {
-				t.Errorf("%v, %v; want 200", r, err)
+				t.Errorf("request while holding the lock: got %v, %v; want 200", r, err)
 			}
 			time.Sleep(50 * time.Millisecond)
 		}

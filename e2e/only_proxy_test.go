@@ -19,13 +19,14 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// onlyProxyRecipe returns the first code block in a language from a section of the page, with pairs of texts replaced.
+// onlyProxyRecipe returns the first code block in the given language from a section of docs/only-proxy.md. replacements are
+// pairs of old and new text.
 func onlyProxyRecipe(t *testing.T, section, language string, replacements ...string) string {
 	block := fixture.CodeBlocks(t, fixture.PageSection(t, "../docs/only-proxy.md", section), language)[0]
 	return strings.NewReplacer(replacements...).Replace(block)
 }
 
-// onlyProxySettings is onlyProxyRecipe for a section's settings.
+// onlyProxySettings parses the settings in a section's ini block, after applying the replacements.
 func onlyProxySettings(t *testing.T, section string, replacements ...string) harness.Settings {
 	s := harness.Settings{}
 	for line := range strings.FieldsSeq(onlyProxyRecipe(t, section, "ini", replacements...)) {
@@ -39,7 +40,7 @@ func transportOf(c *harness.Client) *http.Transport {
 	return c.HTTP.Transport.(*http.Transport) //nolint:errcheck // ClientWith made it
 }
 
-func TestOnlyProxy_DeployHookFailsNoRequest(t *testing.T) {
+func TestOnlyProxy_CertbotHookRenewsWithoutDowntime(t *testing.T) {
 	t.Parallel()
 	const section = "One machine, with certbot"
 	etc, lineage := t.TempDir(), t.TempDir()
@@ -50,7 +51,7 @@ func TestOnlyProxy_DeployHookFailsNoRequest(t *testing.T) {
 		hook := exec.CommandContext(t.Context(), "sh", "-c", onlyProxyRecipe(t, section, "sh", local...)) //nolint:gosec // our own manual
 		hook.Env = append(os.Environ(), "RENEWED_LINEAGE="+lineage)
 		if out, err := hook.CombinedOutput(); err != nil {
-			t.Fatalf("the deploy hook: %v: %s", err, out)
+			t.Fatalf("the deploy hook failed: %v: %s", err, out)
 		}
 	}
 

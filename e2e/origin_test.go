@@ -31,7 +31,7 @@ func TestBrowser_CallsAPIFromAnotherOrigin(t *testing.T) {
 	})
 	key := func(project uuid.UUID) []string {
 		credential := g.Mint(t, auth.Grant{Kind: auth.Anon, Project: project})
-		g.AddSecret(credential) // no log may have it
+		g.AddSecret(credential) // must not appear in any log
 		return []string{credential}
 	}
 	b := openTab(t)
@@ -40,20 +40,20 @@ func TestBrowser_CallsAPIFromAnotherOrigin(t *testing.T) {
 	b.wantText("call: anon", "without the API's consent: TypeError", "wrong token: 401 unauthorized, id of 36", "with cookies: 401",
 		"broken API: 502", "over the limit: 429, retry true, 0 left", "WebSocket: anon, refused", "events: anon, refused", "large cookies: 431")
 	if vary := g.ClientWith(t, "not-a-credential").Do(harness.Get("/")).Header.Get("Vary"); vary != "Origin" {
-		t.Errorf("Vary: %q", vary)
+		t.Errorf("request with an invalid credential: got Vary %q, want Origin", vary)
 	}
 }
 
-// untilDone waits until a page of testdata has run its script.
+// untilDone waits until a page from testdata has finished running its script.
 func (b browser) untilDone() {
 	b.t.Helper()
-	testkit.Eventually(b.t, "the page is done", func() bool { // waitForLock can still get the previous page, and fails then
+	testkit.Eventually(b.t, "the page is done", func() bool { // evaluation can still hit the previous page and fail
 		done, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](`document.body.innerText.includes('done')`))
 		return err == nil && done
 	})
 }
 
-func TestBrowser_FullCookiesFitWithLargerHeaderLimit(t *testing.T) {
+func TestBrowser_RaisedHeaderLimitAllowsLargeCookies(t *testing.T) {
 	t.Parallel()
 	c := harness.Start(t, harness.Settings{"GATEWAY_MAX_HEADER_BYTES": "32768"}).Client(t, uuid.New())
 	cookies := func(n int) harness.Request {
@@ -63,7 +63,7 @@ func TestBrowser_FullCookiesFitWithLargerHeaderLimit(t *testing.T) {
 	c.Do(cookies(8)).Want(431, "headers_too_large").Mentions("32768")
 }
 
-// serveRole tells callers their role: in a body, an event or a WebSocket message.
+// serveRole sends callers their role in a response body, a server-sent event or a WebSocket message.
 func serveRole(w http.ResponseWriter, r *http.Request) {
 	role := r.Header.Get("X-Volcano-Role")
 	w.Header().Set("Access-Control-Allow-Origin", "*")
@@ -77,7 +77,7 @@ func serveRole(w http.ResponseWriter, r *http.Request) {
 	case "GET /events":
 		w.Header().Set("Content-Type", "text/event-stream")
 		fmt.Fprintf(w, "data: %s\n\n", role)      //nolint:gosec // the gateway sets it
-		_ = http.NewResponseController(w).Flush() // the page sees whether it worked
+		_ = http.NewResponseController(w).Flush() // the page notices a failed flush
 		<-r.Context().Done()
 	case "GET /socket":
 		sendMessage(w, r, role)
@@ -88,11 +88,11 @@ func serveRole(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// sendMessage accepts a WebSocket, and sends a short text.
+// sendMessage accepts a WebSocket and sends a short text message.
 func sendMessage(w http.ResponseWriter, r *http.Request, text string) {
 	conn, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
-		return // the page sees it
+		return // the page notices the failure
 	}
 	defer conn.Close()                                                                                     //nolint:errcheck // likewise
 	accept := sha1.Sum([]byte(r.Header.Get("Sec-WebSocket-Key") + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")) //nolint:gosec // RFC 6455

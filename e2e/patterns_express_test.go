@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// spelling is a request that is sent byte for byte.
+// spelling is one way to write a request. It is sent byte for byte.
 type spelling struct{ method, target, header, form string }
 
 // videoHandlers has an ordinary request for each handler of testdata/express/videos.js.
@@ -29,7 +29,7 @@ var videoHandlers = map[string]spelling{
 	"render":  {method: "POST", target: "/videos/7/render", form: "size=large"},
 }
 
-// videoSpellings returns other ways to ask for those handlers.
+// videoSpellings returns alternative ways to reach those handlers, using unusual paths and method overrides.
 func videoSpellings() (all []spelling) {
 	for _, aim := range []struct{ method, paths string }{
 		{"GET", `/videos/EXPORT /Videos/export /videos/export/ /videos/export.csv /videos/%65xport /videos/export#x /videos\export#`},
@@ -63,7 +63,7 @@ func (s spelling) handlerAt(t *testing.T, address, credential string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer conn.Close()                                    //nolint:errcheck // has responded
+	defer conn.Close()                                    //nolint:errcheck // the response has been read
 	_ = conn.SetDeadline(time.Now().Add(harness.MaxWait)) // fails only if the connection is closed
 
 	header := s.header
@@ -77,12 +77,12 @@ func (s spelling) handlerAt(t *testing.T, address, credential string) string {
 
 	r, _, err := harness.ReadResponse(bufio.NewReader(conn), s.method == http.MethodHead)
 	if err != nil {
-		t.Fatalf("sent %q, and got no response: %v", s, err)
+		t.Fatalf("sent %q and got no response: %v", s, err)
 	}
 	return r.Header.Get("X-Handler")
 }
 
-func TestPatterns_NoSpellingReachesForbiddenHandlerOfExpress(t *testing.T) {
+func TestPatterns_NoRequestVariantReachesForbiddenExpressHandler(t *testing.T) {
 	t.Parallel()
 	cases := harness.Together(t)
 	defer cases.Wait()
@@ -105,8 +105,8 @@ routes:
 	})
 }
 
-// wantOnlyHandlers checks that a key with one permission reaches the handlers that are listed for it, and no other.
-// The empty permission stands for a caller without a credential.
+// wantOnlyHandlers checks that a key with a single permission reaches exactly the handlers that allowed lists for it. The
+// empty permission stands for a caller without a credential.
 func wantOnlyHandlers(t *testing.T, expressEnv string, allowed map[string][]string, policy string) {
 	express := redistest.FreeAddr(t)
 	startExpressScript(t, "videos.js", &harness.Output{}, "ADDR="+express, expressEnv)

@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// These policies are well-formed. Only the table of routes, which also needs the settings, shows their mistakes.
-func TestPatterns_UnsoundPolicyIsRejectedEverywhere(t *testing.T) {
+// These policies are well-formed. Their mistakes show up only when the route table is built, which also needs the settings.
+func TestPatterns_UnsafePolicyFailsReloadCheckAndStartup(t *testing.T) {
 	t.Parallel()
 	cases := harness.Together(t)
 	defer cases.Wait()

@@ -23,20 +23,20 @@ import (
 
 const domain = "api.example.test"
 
-// pebble is Let's Encrypt's authority for tests. It listens on loopback, and all names lead there.
+// pebble is Let's Encrypt's test certificate authority. It listens on loopback and resolves every name to 127.0.0.1.
 type pebble struct {
 	t                   *testing.T
 	address, management string
 	tls                 certtest.Pair
-	trusted             string // path of the certificate of its own listeners
+	trusted             string // path to the certificate that Pebble's own listeners use
 	config, nameServer  string
 
 	server harness.Server
 	log    *harness.Output
-	roots  *x509.CertPool // of the certificates that it issues; each start adds one
+	roots  *x509.CertPool // roots for the certificates it issues; each start adds one
 }
 
-// startPebble starts an authority that sends its challenges to an address.
+// startPebble starts a certificate authority that sends its HTTP challenges to the challenged address.
 func startPebble(t *testing.T, challenged string, lifetime time.Duration) *pebble {
 	p := &pebble{
 		t: t, address: redistest.FreeAddr(t), management: redistest.FreeAddr(t), tls: certtest.Valid(t),
@@ -52,7 +52,7 @@ func startPebble(t *testing.T, challenged string, lifetime time.Duration) *pebbl
 	return p
 }
 
-// run starts the process. It knows nothing of the accounts and certificates of an earlier one.
+// run starts the process. Accounts and certificates from earlier runs are lost.
 func (p *pebble) run() {
 	p.log = &harness.Output{}
 	cmd := exec.CommandContext(p.t.Context(), testkit.Program(p.t, "pebble"), "-config", p.config, "-dnsserver", p.nameServer) //nolint:gosec // our own arguments
@@ -64,7 +64,7 @@ func (p *pebble) run() {
 	own := x509.NewCertPool()
 	own.AppendCertsFromPEM([]byte(p.tls.Cert))
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: own}, DisableKeepAlives: true}, Timeout: harness.MaxWait}
-	testkit.Eventually(p.t, "Pebble shows its root certificate", func() bool {
+	testkit.Eventually(p.t, "Pebble serves its root certificate", func() bool {
 		response, err := client.Get("https://" + p.management + "/roots/0") //nolint:noctx // the client has a timeout
 		if err != nil {
 			return false
@@ -81,7 +81,7 @@ func (p *pebble) kill() {
 	p.server.Wait()
 }
 
-// use makes a gateway get its certificates from this authority, into a folder of its own.
+// use configures a gateway to get its certificates from this authority and store them in a new directory.
 func (p *pebble) use(g *harness.Gateway) {
 	delete(g.Settings, "GATEWAY_TLS_CERT")
 	delete(g.Settings, "GATEWAY_TLS_KEY")
@@ -99,7 +99,7 @@ func (p *pebble) wantIssued(when string, want int) {
 	}
 }
 
-// startNameServer returns the address of a DNS server that gives every name the address 127.0.0.1.
+// startNameServer starts a DNS server that resolves every name to 127.0.0.1, and returns its address.
 func startNameServer(t *testing.T) string {
 	conn, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -132,6 +132,6 @@ func resolveToLoopback(query []byte) []byte {
 			message.Answers = append(message.Answers, dnsmessage.Resource{Header: header, Body: &dnsmessage.AResource{A: [4]byte{127, 0, 0, 1}}})
 		}
 	}
-	response, _ := message.Pack() // can't fail for what was unpacked
+	response, _ := message.Pack() // can't fail for a message that was just unpacked
 	return response
 }

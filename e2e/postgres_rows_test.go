@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-func TestPostgres_StatusNamesAProjectWhoseRowStaysLocked(t *testing.T) {
+func TestPostgres_StatusReportsProjectWithLockedRow(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	db, project := pgtest.Start(t), uuid.New()
@@ -34,7 +34,7 @@ func TestPostgres_StatusNamesAProjectWhoseRowStaysLocked(t *testing.T) {
 	})
 
 	if !strings.Contains(notices, project.String()) || strings.Contains(notices, "store_unavailable") {
-		t.Errorf("the notices are %s, want them to name %s, and no outage", notices, project)
+		t.Errorf("got notices %s, want them to name project %s and report no outage", notices, project)
 	}
 	if log := g.Stderr.String(); !strings.Contains(log, "another session has locked a row") {
 		t.Errorf("the service log doesn't name the cause:\n%s", log)

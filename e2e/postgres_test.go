@@ -31,20 +31,20 @@ func TestPostgres_ServesTwoGateways(t *testing.T) {
 	held := holder.Acquire("report", owner, 600).Granted(http.StatusCreated)
 	fenced := harness.Get("/page").With("X-Volcano-Fence", fmt.Sprint("report=", held.Token))
 	if r := other.Do(fenced); r.Status != http.StatusOK {
-		t.Errorf("a fenced request: %v", r)
+		t.Errorf("fenced request while the lock is held: got %v, want 200", r)
 	}
 	second.WantAdmin("/projects/"+project.String(), http.StatusOK, "report")
 
 	waited := make(chan harness.Response, 1)
 	go func() {
-		r, _ := other.Send(harness.Acquire("report", uuid.New(), 600).With("Prefer", "wait=55")) // an error leaves no status
+		r, _ := other.Send(harness.Acquire("report", uuid.New(), 600).With("Prefer", "wait=55")) // on error, the status is 0
 		waited <- r
 	}()
 	db.Until(t, "SELECT FROM gateway_locks.leases WHERE awaited")
 	holder.Release("report", owner).Want(http.StatusNoContent, "")
 	(<-waited).Granted(http.StatusCreated)
 	if r := holder.Do(fenced); r.Status != http.StatusPreconditionFailed {
-		t.Errorf("a fenced request after the release: %v", r)
+		t.Errorf("fenced request after the release: got %v, want 412", r)
 	}
 
 	harness.Call(t, first.Settings, "", "locks", "free-all", "--project", project.String())
@@ -63,13 +63,13 @@ func TestPostgres_CheckReportsAMissingStandby(t *testing.T) {
 	given := harness.New(t, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}).Settings
 	r := harness.Call(t, given, "", "check")
 	if r.Code != 0 || !strings.Contains(r.Stdout, "may not survive a failover") || strings.Contains(r.Stdout, pgtest.Password) || r.Stderr != "" {
-		t.Errorf("gateway check: %+v", r)
+		t.Errorf("gateway check: got %+v, want exit code 0, a failover warning, no password and nothing on stderr", r)
 	}
 	given["GATEWAY_POSTGRES_REQUIRE_STANDBY"] = "true"
 	harness.Call(t, given, "", "check").WantError(t, "GATEWAY_STORE", "synchronous_standby_names")
 }
 
-// causePostgresProblems removes the standby from the configuration, and locks the row of the gateway's probe.
+// causePostgresProblems turns off synchronous replication and locks the row that the gateway's health probe uses.
 func causePostgresProblems(t *testing.T, p *prometheus) {
 	db := pgtest.Start(t)
 	db.StartStandby(t)
@@ -79,7 +79,7 @@ func causePostgresProblems(t *testing.T, p *prometheus) {
 	if _, err := db.Connect(t).Exec(t.Context(), "BEGIN; SELECT FROM gateway_locks.projects FOR UPDATE"); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, "a probe has met the locked row", func() bool {
+	testkit.Eventually(t, "a probe has hit the locked row", func() bool {
 		g.AdminGet("/readyz")
 		_, text := g.AdminGet("/metrics")
 		return !strings.Contains(text, "\ngateway_postgres_blocked_total 0") && strings.Contains(text, "\ngateway_postgres_synchronous 0")
@@ -87,7 +87,8 @@ func causePostgresProblems(t *testing.T, p *prometheus) {
 	p.scrape(g)
 }
 
-// causeTimelineSetback starts a gateway on a promoted standby, and then leaves it only the former primary.
+// causeTimelineSetback starts a gateway on a promoted standby, then kills that server so that the gateway falls back to the
+// former primary.
 func causeTimelineSetback(t *testing.T, p *prometheus) {
 	former := pgtest.Start(t)
 	harness.Call(t, harness.New(t, harness.Settings{"GATEWAY_STORE": former.URL()}).Settings, "", "check") // creates the tables on both
@@ -101,7 +102,7 @@ func causeTimelineSetback(t *testing.T, p *prometheus) {
 	g.Client(t, uuid.New()).Read("key").Free()
 	p.scrape(g)
 	promoted.Kill()
-	testkit.Eventually(t, "the gateway is ready again, and has noticed", func() bool {
+	testkit.Eventually(t, "the gateway is ready again and has counted the timeline setback", func() bool {
 		status, _ := g.AdminGet("/readyz")
 		_, text := g.AdminGet("/metrics")
 		return status == http.StatusOK && strings.Contains(text, "\ngateway_postgres_timeline_setbacks_total 1") &&

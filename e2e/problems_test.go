@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestProblems_AreShownOnceEverywhere(t *testing.T) {
+func TestProblems_AppearOnceOnEachAdminPage(t *testing.T) {
 	t.Parallel()
 	const problem = "store is unavailable, so lock requests get 503"
 	history, lost := harness.StartRedis(t), harness.StartRedis(t)
@@ -33,28 +33,28 @@ func TestProblems_AreShownOnceEverywhere(t *testing.T) {
 
 	lost.Kill()
 	cut.Client(t, uuid.New()).Read("key").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
-	testkit.Eventually(t, "the other gateway knows", func() bool { return mentions(other, "/gateways") > 0 })
+	testkit.Eventually(t, "the other gateway reports the outage", func() bool { return mentions(other, "/gateways") > 0 })
 	for _, place := range []struct {
 		g    *harness.Gateway
 		path string
 	}{{cut, "/readyz"}, {cut, "/gateways"}, {cut, "/"}, {other, "/gateways"}, {other, "/"}, {other, "/status"}} {
 		if count := mentions(place.g, place.path); count != 1 {
-			t.Errorf("%s%s names the problem %d times", place.g.AdminURL, place.path, count)
+			t.Errorf("%s%s mentions the problem %d times, want once", place.g.AdminURL, place.path, count)
 		}
 	}
 
 	lost.Restart(t)
-	testkit.Eventually(t, "the problem has ended", func() bool {
+	testkit.Eventually(t, "the problem has cleared", func() bool {
 		_, page := other.AdminGet("/")
 		return strings.Contains(page, "All is well") && mentions(cut, "/readyz") == 0
 	})
 }
 
-func TestCheck_WarnsAboutOpenAdminListenerLikeServe(t *testing.T) {
+func TestCheck_WarnsAboutUnprotectedAdminListener(t *testing.T) {
 	t.Parallel()
 	const warning = "isn't on loopback and has no password"
 	given := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.BoltURL(t), "GATEWAY_ADMIN_ADDR": ":9090"}
 	if r := harness.Call(t, given, "", "check", "--strict"); r.Code != 1 || !strings.Contains(r.Stderr, warning) {
-		t.Errorf("%+v", r)
+		t.Errorf("gateway check --strict: got %+v, want exit code 1 and the warning %q", r, warning)
 	}
 }

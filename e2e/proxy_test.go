@@ -26,7 +26,7 @@ func startHijacking(t *testing.T, text string) (address string) {
 			return
 		}
 		_, _ = io.WriteString(conn, text)
-		time.Sleep(100 * time.Millisecond) // for the gateway to read it
+		time.Sleep(100 * time.Millisecond) // give the gateway time to read it
 		_ = conn.Close()
 	}))
 	t.Cleanup(server.Close)
@@ -39,7 +39,7 @@ func TestProxy_CountsWebSocketOnce(t *testing.T) {
 	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": upstream})
 	r := g.ClientWith(t, "").Do(harness.Get("/chat").With("Connection", "Upgrade").With("Upgrade", "websocket"))
 	if r.Status != http.StatusSwitchingProtocols {
-		t.Fatalf("got %v", r)
+		t.Fatalf("WebSocket upgrade: got %v, want 101", r)
 	}
 	testkit.Eventually(t, "the WebSocket is counted", func() bool {
 		_, metrics := g.AdminGet("/metrics")
@@ -47,7 +47,7 @@ func TestProxy_CountsWebSocketOnce(t *testing.T) {
 	})
 }
 
-// TestProxy_NeverLogsUpstreamData sends data after a response without a body. net/http would log it.
+// TestProxy_NeverLogsUpstreamData has the upstream send extra bytes after a 204 response. net/http would log them.
 func TestProxy_NeverLogsUpstreamData(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": startHijacking(t, "HTTP/1.1 204 No Content\r\n\r\nanother client's data")})
@@ -57,7 +57,7 @@ func TestProxy_NeverLogsUpstreamData(t *testing.T) {
 	}
 	g.Stop()
 	if log := g.Stderr.String(); strings.Contains(log, "another client") {
-		t.Errorf("the log quotes the data:\n%s", log)
+		t.Errorf("the log contains the upstream's data:\n%s", log)
 	}
 }
 
@@ -82,6 +82,6 @@ func checkFencedRequest(t *testing.T, start harness.Starter) {
 	c.Release("report", owner).Want(http.StatusNoContent, "")
 	c.Do(save).Want(http.StatusPreconditionFailed, "lease_ended")
 	if len(received) > 0 {
-		t.Error("the second request was forwarded")
+		t.Error("the fenced request was forwarded after the lock was released")
 	}
 }

@@ -20,14 +20,14 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// target is a gateway that gets bytes no client library would send. None of them may change the lock
-// "key" or acquire another one.
+// target is a gateway that receives bytes no client library would send. No such request may change the lock "key" or acquire
+// another one.
 type target struct {
 	*harness.Gateway
 	t      *testing.T
 	client *harness.Client
 	store  *redis.Client
-	owner  uuid.UUID // of the lock "key"
+	owner  uuid.UUID // owner of the lock "key"
 	marker string    // sent in every request; must never be in a response or a log
 	before fixture.Resources
 }
@@ -53,26 +53,26 @@ func (s *target) bearer() string {
 }
 func (s *target) token() string { return harness.LockTokenHeader + ": " + s.owner.String() + "\r\n" }
 
-// request returns the head of a valid request, with more headers.
+// request returns the request line and headers of a valid request, plus the given headers.
 func (s *target) request(line string, headers ...string) string {
 	return s.anonymous(line, append([]string{s.bearer(), s.token()}, headers...)...)
 }
 
-// anonymous is request without a credential and a lock token.
+// anonymous is like request, but omits the credential and the lock token.
 func (s *target) anonymous(line string, headers ...string) string {
 	return line + "\r\nHost: gateway\r\nX-" + s.marker + ": " + s.marker + "\r\n" + strings.Join(headers, "") + "\r\n"
 }
 
-// rawCase is what a client writes to a connection, and what it must get.
+// rawCase is the text that a client writes to a connection and the responses it must get.
 type rawCase struct {
 	name   string
 	text   string
 	want   []int // statuses of the responses
-	closed bool  // then the gateway closes the connection; otherwise it accepts another request
+	closed bool  // whether the gateway then closes the connection instead of accepting another request
 }
 
-// TestRawRequests writes each case to a connection. The responses must have our format and not quote
-// the request, and locks must not change.
+// TestRawRequests writes each case to a connection. The responses must use the gateway's format and must not echo the
+// request, and no lock may change.
 func TestRawRequests(t *testing.T) {
 	t.Parallel()
 	s := newTarget(t)
@@ -91,10 +91,10 @@ func TestRawRequests(t *testing.T) {
 	s.wantHealthy(t)
 }
 
-// records returns the names of everything the projects have in Redis.
+// records returns the names of all Redis keys that belong to projects.
 func (s *target) records(t *testing.T) []string {
 	t.Helper()
-	names, err := s.store.Keys(t.Context(), "{*-*}:*").Result() // of projects: the audit history does change
+	names, err := s.store.Keys(t.Context(), "{*-*}:*").Result() // project keys only, since the audit history does change
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,13 +123,13 @@ func (s *target) send(t *testing.T, c rawCase) {
 	}
 	if c.closed {
 		if more, err := io.ReadAll(in); len(more) > 0 || err != nil && !errors.Is(err, syscall.ECONNRESET) {
-			t.Errorf("after the last response: %q, %v; want a closed connection", more, err)
+			t.Errorf("after the last response: got %q, %v; want a closed connection", more, err)
 		}
 	} else {
-		id := uuid.NewString() // shows that this is the response to this request
+		id := uuid.NewString() // proves that the response belongs to this request
 		fmt.Fprint(conn, s.request("GET /locks/key HTTP/1.1", harness.RequestIDHeader+": "+id+"\r\n"))
 		if r, body, err := harness.ReadResponse(in, false); err != nil || r.StatusCode != http.StatusOK || r.Header.Get(harness.RequestIDHeader) != id {
-			t.Errorf("the next request on the connection: %v %s, %v", r, body, err)
+			t.Errorf("the next request on the connection: got %v %s, %v; want 200 with request ID %s", r, body, err, id)
 		}
 	}
 	if s.isQuotedIn(seen.String()) {
@@ -137,7 +137,7 @@ func (s *target) send(t *testing.T, c rawCase) {
 	}
 }
 
-// checkRaw checks what all responses have in common, whichever layer wrote them.
+// checkRaw checks the properties that every response must have, whichever layer wrote it.
 func checkRaw(r *http.Response, body []byte) error {
 	if r.StatusCode == http.StatusContinue {
 		return nil
@@ -160,8 +160,8 @@ func (s *target) isQuotedIn(text string) bool {
 	return strings.Contains(strings.ToLower(text), s.marker) || strings.Contains(text, s.client.Credential)
 }
 
-// wantHealthy fails the test unless the gateway works, has freed what it used, and has logged neither
-// an error nor a part of a request.
+// wantHealthy fails the test unless the gateway still works, has released its resources, and has logged no errors and no
+// request content.
 func (s *target) wantHealthy(t *testing.T) {
 	t.Helper()
 	s.WantAdmin("/healthz", http.StatusOK, "")
@@ -172,14 +172,14 @@ func (s *target) wantHealthy(t *testing.T) {
 	fixture.WantResources(t, s.Gateway, s.before)
 	for _, line := range s.Stderr.Lines() {
 		if s.isQuotedIn(line) || strings.Contains(line, `"level":"ERROR"`) {
-			t.Errorf("the service log has %s", line)
+			t.Errorf("the service log has an error or request content: %s", line)
 		}
 	}
 	for _, line := range s.Stdout.Lines() {
 		r, err := harness.ParseRecord(line)
 		delete(r, "lock_key") // shows invalid keys on purpose
 		if rest, _ := json.Marshal(r); err != nil || s.isQuotedIn(string(rest)) {
-			t.Errorf("the audit log has %s", line)
+			t.Errorf("the audit log has an invalid line or request content: %s", line)
 		}
 	}
 	if _, metrics := s.AdminGet("/metrics"); s.isQuotedIn(metrics) {

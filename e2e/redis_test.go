@@ -18,13 +18,12 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// wantUnavailable expects a 503 that says what became of the request, and a process that's healthy but not
-// ready.
+// wantUnavailable expects a 503 with the given outcome, and a gateway that is healthy but not ready.
 func wantUnavailable(t *testing.T, o *fixture.Outage, r harness.Request, outcome string) {
 	t.Helper()
 	got := o.Do(r).Want(http.StatusServiceUnavailable, "lock_service_unavailable").Uncounted()
 	if got.Problem().Outcome != outcome {
-		t.Errorf("%v, want the outcome %s", got, outcome)
+		t.Errorf("request while Redis is unavailable: got %v, want outcome %s", got, outcome)
 	}
 	o.WantAdmin("/healthz", http.StatusOK, "")
 	o.WantAdmin("/readyz", http.StatusServiceUnavailable, "")
@@ -48,7 +47,7 @@ func TestRedis_KilledAndRestarted(t *testing.T) {
 	o.UntilRecovered(t)
 	o.Read("key").Shows(l)
 	if after := o.Acquire("other", owner, 60).Granted(http.StatusCreated); after.Token <= l.Token {
-		t.Errorf("fencing token %d after the loss of all data, %d before", after.Token, l.Token)
+		t.Errorf("acquire after Redis lost all data: got fencing token %d, want more than %d", after.Token, l.Token)
 	}
 }
 
@@ -63,11 +62,11 @@ func TestRedis_StartsAfterTheGateway(t *testing.T) {
 	o.Acquire("key", uuid.New(), 60).Granted(http.StatusCreated)
 }
 
-func TestRedis_ThatMayEvictLocksIsRejected(t *testing.T) {
+func TestRedis_UnsafeEvictionPolicyIsRejected(t *testing.T) {
 	t.Parallel()
 	const policy = "allkeys-lru"
 	o := fixture.NewOutage(t, redistest.Start(t, "--maxmemory", "100mb", "--maxmemory-policy", policy))
-	testkit.Eventually(t, "the gateway has noticed", func() bool { return o.Read("key").Status == http.StatusServiceUnavailable })
+	testkit.Eventually(t, "the gateway refuses lock requests", func() bool { return o.Read("key").Status == http.StatusServiceUnavailable })
 	wantUnavailable(t, o, harness.Acquire("key", uuid.New(), 60), "not_applied")
 	o.WantAdmin("/readyz", http.StatusServiceUnavailable, policy)
 	harness.Call(t, o.Settings, "", "check").WantError(t, "GATEWAY_STORE", policy, "noeviction")
@@ -76,7 +75,7 @@ func TestRedis_ThatMayEvictLocksIsRejected(t *testing.T) {
 	}
 	o.UntilRecovered(t)
 	if got := harness.Call(t, o.Settings, "", "check").Stdout; !strings.Contains(got, "leases survive a restart of Redis") {
-		t.Errorf("gateway check printed %q", got)
+		t.Errorf("gateway check printed %q, want it to say that leases survive a restart of Redis", got)
 	}
 }
 
@@ -88,7 +87,7 @@ func TestRedis_SlowReply(t *testing.T) {
 	c.Read("key").Free()
 	proxy.DelayReply("granted", 5*time.Second+100*time.Millisecond)
 	if r := c.Acquire("key", uuid.New(), 5).Want(http.StatusServiceUnavailable, "lock_service_unavailable"); r.Problem().Outcome != "unknown" {
-		t.Errorf("%v, want the outcome unknown", r)
+		t.Errorf("acquire with a delayed reply: got %v, want outcome unknown", r)
 	}
 }
 
@@ -122,8 +121,8 @@ func TestRedis_OutageUnderLoad(t *testing.T) {
 		served := l.served.Load()
 		refused := l.refused.Load()
 		testkit.Eventually(t, name+": more requests are refused", func() bool { return l.refused.Load() > refused+1000 })
-		if more := l.served.Load() - served; more > 32 { // those that had just been decided
-			t.Errorf("%s: %d requests succeeded", name, more)
+		if more := l.served.Load() - served; more > 32 { // each client may have had one request already decided
+			t.Errorf("%s: %d requests succeeded during the outage, want at most 32", name, more)
 		}
 		outage.end()
 		o.UntilRecovered(t)
@@ -158,7 +157,7 @@ func (l *load) send(c *harness.Client) error {
 	}
 	if r.Status == http.StatusServiceUnavailable {
 		l.refused.Add(1)
-		time.Sleep(50 * time.Millisecond) // refusals are so fast that they'd use up all processors
+		time.Sleep(50 * time.Millisecond) // refusals are so fast that the clients would saturate the CPUs
 		return r.Check(http.StatusServiceUnavailable, "lock_service_unavailable")
 	}
 	l.served.Add(1)

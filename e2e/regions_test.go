@@ -28,7 +28,7 @@ import (
 
 const regionsPage = "../docs/regions.md"
 
-// link leads to a distant server. It knows its connections, and can close them.
+// link is a relay to a server with simulated latency. It tracks its connections and can close them.
 type link struct {
 	address string
 
@@ -59,7 +59,7 @@ func startLink(t *testing.T, server string) *link {
 // pipe connects a client with a server until either closes its connection.
 func pipe(client net.Conn, address string) {
 	defer client.Close()                    //nolint:errcheck // may be closed already
-	server, err := net.Dial("tcp", address) //nolint:noctx // connects at once
+	server, err := net.Dial("tcp", address) //nolint:noctx // connects immediately
 	if err != nil {
 		return
 	}
@@ -86,16 +86,17 @@ func (l *link) closeConnections() {
 	}
 }
 
-// regions is a gateway at home, and one in another region behind the haproxy of the manual.
+// regions is a gateway in the home region and one in a remote region, behind haproxy configured as in the manual.
 type regions struct {
 	home    *harness.Gateway
-	front   *harness.Gateway // stands for the haproxy, for clients
-	link    *link            // between the haproxy and home
+	front   *harness.Gateway // haproxy's address, which clients connect to
+	link    *link            // between haproxy and the home gateway
 	project uuid.UUID
 }
 
-// startRegions starts them with further settings at home. adapt changes the recipe for haproxy.
-func startRegions(t *testing.T, further harness.Settings, adapt func(recipe string) string) regions {
+// startRegions starts both regions. extra has additional settings for the home gateway, and adapt edits the haproxy
+// configuration.
+func startRegions(t *testing.T, extra harness.Settings, adapt func(recipe string) string) regions {
 	testkit.Program(t, "haproxy")
 	section := fixture.PageSection(t, regionsPage, "Locks from another region")
 	pair := certtest.Valid(t)
@@ -116,7 +117,7 @@ func startRegions(t *testing.T, further harness.Settings, adapt func(recipe stri
 		name, value, _ := strings.Cut(line, "=")
 		atHome[name] = value
 	}
-	maps.Copy(atHome, further)
+	maps.Copy(atHome, extra)
 	home := harness.New(t, atHome)
 	home.Roots = roots
 	home.Run()
@@ -126,7 +127,7 @@ func startRegions(t *testing.T, further harness.Settings, adapt func(recipe stri
 		"GATEWAY_UPSTREAM":   fixture.StartStaticAPI(t, http.StatusOK, "regional"),
 	})
 
-	// Each region has one gateway here, so the lines of the second ones are left out.
+	// Each region has only one gateway here, so drop the configuration lines for the second servers.
 	l := startLink(t, strings.TrimPrefix(home.URL, "https://"))
 	address := redistest.FreeAddr(t)
 	adminPort := func(g *harness.Gateway) string { return " port " + g.AdminURL[strings.LastIndex(g.AdminURL, ":")+1:] }
@@ -145,7 +146,7 @@ func startRegions(t *testing.T, further harness.Settings, adapt func(recipe stri
 	return regions{home: home, front: front, link: l, project: uuid.New()}
 }
 
-// visitor returns a new client in the other region. Its address isn't that of the haproxy.
+// visitor returns a new client in the remote region. Its IP address differs from haproxy's.
 func (r regions) visitor(t *testing.T) *harness.Client {
 	c := r.front.Client(t, r.project)
 	from := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
@@ -153,7 +154,7 @@ func (r regions) visitor(t *testing.T) *harness.Client {
 	return c
 }
 
-func TestRegions_HAProxyOfTheManualSendsLocksHome(t *testing.T) {
+func TestRegions_DocumentedHAProxyRoutesLocksToHomeRegion(t *testing.T) {
 	t.Parallel()
 	r := startRegions(t, nil, func(recipe string) string { return recipe })
 	owner := uuid.New()
@@ -164,7 +165,7 @@ func TestRegions_HAProxyOfTheManualSendsLocksHome(t *testing.T) {
 		}
 	}
 
-	// Only locks and fenced requests go home, which sees the visitor's address.
+	// Only lock requests and fenced requests go to the home gateway, which sees the visitor's address.
 	held := r.visitor(t).Acquire("report", owner, 600).Granted(http.StatusCreated)
 	wantAPI(harness.Get("/page").With("X-Volcano-Fence", fmt.Sprint("report=", held.Token)), "home")
 	wantAPI(harness.Get("/page"), "regional")
@@ -173,14 +174,14 @@ func TestRegions_HAProxyOfTheManualSendsLocksHome(t *testing.T) {
 		return strings.Contains(r.home.Stdout.String(), `"client":"127.0.0.2"`)
 	})
 
-	// New clients share the open connections. Each of haproxy's threads may open one, if another is just busy with it.
+	// New clients reuse the open connections. Each haproxy thread may open its own if another thread is using the idle one.
 	const clients = 12
 	for range clients {
 		r.visitor(t).Renew("report", owner, 600).Granted(http.StatusOK)
 	}
 	before := r.link.opened()
 	if before > clients/2 {
-		t.Errorf("%d clients in a row have caused %d connections to home, want about one", clients, before)
+		t.Errorf("%d consecutive clients opened %d connections to the home gateway, want about one", clients, before)
 	}
 
 	// An idle connection that was closed is replaced.
@@ -190,15 +191,15 @@ func TestRegions_HAProxyOfTheManualSendsLocksHome(t *testing.T) {
 		t.Error("the renewal didn't use a new connection to home")
 	}
 
-	// A waiter that is killed leaves the line.
+	// A waiter that is killed leaves the queue.
 	operator := r.home.Client(t, r.project)
-	isAwaited := func() bool { return strings.Contains(operator.Read("report").Body, `"waiting":1`) }
+	hasWaiter := func() bool { return strings.Contains(operator.Read("report").Body, `"waiting":1`) }
 	waiter := r.visitor(t)
 	waiting, err := waiter.HTTPRequest(harness.Acquire("report", uuid.New(), 600).With("Prefer", "wait=55"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	conn, err := tls.Dial("tcp", waiting.URL.Host, &tls.Config{RootCAs: r.front.Roots}) //nolint:noctx // connects at once
+	conn, err := tls.Dial("tcp", waiting.URL.Host, &tls.Config{RootCAs: r.front.Roots}) //nolint:noctx // connects immediately
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -206,10 +207,10 @@ func TestRegions_HAProxyOfTheManualSendsLocksHome(t *testing.T) {
 	if err := waiting.Write(conn); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, "the waiter is in line", isAwaited)
+	testkit.Eventually(t, "the waiter is in the queue", hasWaiter)
 	_ = conn.Close()
-	testkit.Eventually(t, "the waiter has left the line", func() bool { return !isAwaited() })
+	testkit.Eventually(t, "the waiter has left the queue", func() bool { return !hasWaiter() })
 	if left := time.Since(began); left > 50*time.Second {
-		t.Errorf("the waiter stayed in line for %v, until its wait was over", left)
+		t.Errorf("the waiter stayed in the queue for %v, want it removed before its wait timed out", left)
 	}
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// keepHolding lets a holder at each gateway renew a lock many times a second until the test ends. The first error fails
+// keepHolding starts a holder at each gateway that renews a lock many times per second until the test ends. Any error fails
 // the test, because it would make a worker abort.
 func keepHolding(t *testing.T, f *fixture.RegistryFleet, key string) {
 	t.Helper()
@@ -62,7 +62,7 @@ func wantRegistryDown(t *testing.T, f *fixture.RegistryFleet) {
 	f.Gateways[1].ClientWith(t, unknownKey).Read("report").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
 	refused := f.ManagerAt(f.Gateways[0]).Do(fixture.PutProject(uuid.New(), "during-the-outage"))
 	if refused.Want(http.StatusServiceUnavailable, "lock_service_unavailable").Problem().Outcome != "not_applied" {
-		t.Errorf("%v, want the outcome not_applied", refused)
+		t.Errorf("creating a project during the outage: got %v, want outcome not_applied", refused)
 	}
 }
 
@@ -91,12 +91,12 @@ func testOutage(t *testing.T, given harness.Settings, begin, end func(*pgtest.Se
 	wantRegistryDown(t, f)
 	f.Gateways[1].UntilAdmin(t, "/gateways", `"registry_change":6`)
 
-	// The file can still shut out a project or a key.
+	// The policy file can still suspend a project or revoke a key.
 	harness.Rewrite(t, f.Policy, fmt.Sprintf("%s  %s: {suspended: fully}\n  %s: {revoked_keys: [%s]}\n", fleetPolicy, abuser.Project, leaked.Project, leaked.KeyID))
 	f.UntilKeyGets(abuser.Key, http.StatusForbidden)
 	f.UntilKeyGets(leaked.Key, http.StatusUnauthorized)
 
-	// A gateway that starts now serves only the file's projects.
+	// A gateway that starts now serves only the projects in the policy file.
 	late := harness.Start(t, f.Gateways[0].Settings)
 	late.WantAdmin("/readyz", http.StatusServiceUnavailable, "registry")
 	late.WantAdmin("/readyz/forwarding", http.StatusServiceUnavailable, "")
@@ -112,15 +112,15 @@ func testOutage(t *testing.T, given harness.Settings, begin, end func(*pgtest.Se
 	f.Gateways[1].ClientWith(t, f.SignUp("afterwards").Key).Read("report").Free()
 }
 
-func TestRegistry_IsRestored(t *testing.T) {
+func TestRegistry_DatabaseIsRestoredFromBackup(t *testing.T) {
 	t.Parallel()
 	cases := harness.Together(t)
 	defer cases.Wait()
 
-	// The commands of the manual restore in one transaction.
+	// The manual's command restores in a single transaction.
 	cases.Run("as in the manual", func(t *testing.T) {
 		testRestore(t, func(_ *fixture.RegistryFleet, shell func(string)) {
-			shell(despiteDeadlocks(manualCommand(t, "postgres.md", "pg_restore .*")))
+			shell(retryOnDeadlock(manualCommand(t, "postgres.md", "pg_restore .*")))
 		})
 	})
 
@@ -131,7 +131,7 @@ func TestRegistry_IsRestored(t *testing.T) {
 				shell(`pg_restore --section ` + section + ` --file - registry.dump | psql --set ON_ERROR_STOP=1 "$GATEWAY_REGISTRY"`)
 			}
 
-			shell(despiteDeadlocks(`psql --command 'DROP SCHEMA gateway_registry CASCADE' "$GATEWAY_REGISTRY"`))
+			shell(retryOnDeadlock(`psql --command 'DROP SCHEMA gateway_registry CASCADE' "$GATEWAY_REGISTRY"`))
 			wantRegistryDown(t, f)
 			restore("pre-data")
 			wantRegistryDown(t, f)
@@ -142,8 +142,8 @@ func TestRegistry_IsRestored(t *testing.T) {
 	})
 }
 
-// despiteDeadlocks returns a script that repeats a command after a deadlock with a gateway's read, as the manual advises.
-func despiteDeadlocks(command string) string {
+// retryOnDeadlock returns a script that retries a command if it deadlocks with a gateway's read, as the manual advises.
+func retryOnDeadlock(command string) string {
 	return "until " + command + " 2> errors.log; do grep 'deadlock detected' errors.log; done"
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// fleetPolicy has quotas that no test uses up. Tests add entries below "projects".
+// fleetPolicy has quotas too large for any test to use up. Tests append entries under "projects".
 const fleetPolicy = `
 default: {locks_per_minute: 1000000}
 plans:
@@ -27,7 +27,7 @@ projects:
   7d0f3c1e-5b7a-4c58-9d3e-6a1b2c3d4e5f: {name: staff}
 `
 
-// staffProject is the project that only the policy file names.
+// staffProject is defined only in the policy file, not in the registry.
 var staffProject = uuid.MustParse("7d0f3c1e-5b7a-4c58-9d3e-6a1b2c3d4e5f")
 
 func startRegistryFleet(t *testing.T, given harness.Settings) *fixture.RegistryFleet {
@@ -49,7 +49,7 @@ func startRegistryFleet(t *testing.T, given harness.Settings) *fixture.RegistryF
 	return f
 }
 
-func TestRegistry_KeyWorksAtOnceAndEndsAtBothGateways(t *testing.T) {
+func TestRegistry_IssuingAndRevokingKeyAffectsBothGateways(t *testing.T) {
 	t.Parallel()
 	f := startRegistryFleet(t, nil)
 
@@ -89,7 +89,7 @@ func TestRegistry_SimultaneousSignUps(t *testing.T) {
 		responses = make([]harness.Response, signUps)
 		var sending sync.WaitGroup
 		for i := range signUps {
-			sending.Go(func() { responses[i], _ = managers[i%2].Send(requestOf(i)) }) // an error leaves the status 0
+			sending.Go(func() { responses[i], _ = managers[i%2].Send(requestOf(i)) }) // on error, the status is 0
 		}
 		sending.Wait()
 
@@ -123,7 +123,7 @@ func TestRegistry_SimultaneousSignUps(t *testing.T) {
 	f.DB.Until(t, fmt.Sprintf("SELECT FROM gateway_registry.changes HAVING count(*) = %[1]d AND max(number) = %[1]d", 2*signUps+1))
 }
 
-// The check of the logs at the end of each test looks for the key too.
+// The harness also searches the logs for the key when the test ends.
 func TestRegistry_KeyIsShownOnlyOnce(t *testing.T) {
 	t.Parallel()
 	f := startRegistryFleet(t, harness.Settings{"GATEWAY_AUDIT_FORWARDED": "all"})
@@ -140,7 +140,7 @@ func TestRegistry_KeyIsShownOnlyOnce(t *testing.T) {
 		}
 	}
 
-	// The customer and the manager put the key wherever a hurried person might.
+	// The customer and the manager paste the key everywhere that someone might by mistake.
 	customer := g.ClientWith(t, acme.Key)
 	customer.Do(harness.Get("/orders?access_token=" + acme.Key))
 	customer.Do(harness.Get("/orders/" + acme.Key))
@@ -168,7 +168,7 @@ func TestRegistry_KeyIsShownOnlyOnce(t *testing.T) {
 	for _, path := range []string{"/", "/audit?since=1h", "/keys", "/usage", "/gateways", "/policy", "/metrics", "/projects/" + acme.Project.String()} {
 		status, page := g.AdminGet(path)
 		if status != http.StatusOK {
-			t.Errorf("%s: %d %s", path, status, page)
+			t.Errorf("GET %s: got status %d, want 200: %s", path, status, page)
 		}
 		wantNoKey(path, page)
 	}
@@ -180,7 +180,7 @@ func TestRegistry_KeyIsShownOnlyOnce(t *testing.T) {
 	wantNoKey("the database", dump)
 }
 
-func TestRegistry_BesideThePolicyFile(t *testing.T) {
+func TestRegistry_WorksAlongsidePolicyFile(t *testing.T) {
 	t.Parallel()
 	f := startRegistryFleet(t, nil)
 	g := f.Gateways[1]
@@ -203,11 +203,11 @@ func TestRegistry_BesideThePolicyFile(t *testing.T) {
 	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"plan":"pro"}`)
 	untilLimit(2_000_000)
 
-	// The file's entry can't change a limit.
+	// An entry in the policy file can't change a registered project's limit.
 	harness.Rewrite(t, f.Policy, fleetPolicy+"  "+acme.Project.String()+": {locks_per_minute: 5}\n")
 	testkit.Eventually(t, "the entry gets a warning", func() bool { return hasLogged(g, "WARN", "the project is registered") })
 	if got := customer.Read("report").Quota().Limit; got != 2_000_000 {
-		t.Errorf("with an entry in the file, the limit is %d, want that of the plan", got)
+		t.Errorf("with an entry in the file, the limit is %d, want the plan's 2000000", got)
 	}
 
 	// A file that drops the plan fails the strict check, but loads.
@@ -215,21 +215,21 @@ func TestRegistry_BesideThePolicyFile(t *testing.T) {
 	checked := maps.Clone(g.Settings)
 	checked["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", withoutPlan)
 	if r := harness.Call(t, checked, "", "check", "--strict"); r.Code != 1 || !strings.Contains(r.Stderr, `the plan is "pro"`) {
-		t.Errorf("check --strict with a file that drops a plan: %+v, want a failure that names the plan", r)
+		t.Errorf("check --strict with a file that drops a plan: got %+v, want a failure that names the plan", r)
 	}
 	harness.Rewrite(t, f.Policy, withoutPlan)
 	untilLimit(1_000_000)
 	g.UntilAdmin(t, "/readyz", "plan")
 }
 
-// hasLogged reports whether the service log has a line of this level with all these words.
+// hasLogged reports whether the service log has a line at the given level that contains all the words.
 func hasLogged(g *harness.Gateway, level string, words ...string) bool {
 	return slices.ContainsFunc(g.Stderr.Lines(), func(line string) bool {
 		return strings.Contains(line, `"level":"`+level) && fixture.ContainsAll(line, words)
 	})
 }
 
-func TestRegistry_NamesGatewayWithoutIt(t *testing.T) {
+func TestRegistry_ReportsGatewayWithoutRegistry(t *testing.T) {
 	testkit.Long(t) // it waits for heartbeats
 	t.Parallel()
 	cases := harness.Together(t)
@@ -246,7 +246,7 @@ func TestRegistry_NamesGatewayWithoutIt(t *testing.T) {
 			other := startOther(t, given)
 			g.UntilAdmin(t, "/readyz", "registry")
 
-			// It refuses issued keys, but shares the project's locks.
+			// The gateway without a registry refuses issued keys but shares the project's locks.
 			other.ClientWith(t, acme.Key).Read("report").Want(http.StatusUnauthorized, "unauthorized")
 			held := g.ClientWith(t, acme.Key).Acquire("report", uuid.New(), 600).Granted(http.StatusCreated)
 			other.Client(t, acme.Project).Read("report").Shows(held)

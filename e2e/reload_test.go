@@ -16,8 +16,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// TestPolicyFile_Reloads revokes a key, breaks the file and repairs it, while another client loses no
-// request.
+// TestPolicyFile_Reloads revokes a key, breaks the file and repairs it. Another client's requests must all succeed
+// meanwhile.
 func TestPolicyFile_Reloads(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
@@ -47,12 +47,12 @@ func TestPolicyFile_Reloads(t *testing.T) {
 // hasLoggedError reports whether the service log has an error that mentions words.
 func hasLoggedError(g *harness.Gateway, words string) bool { return hasLogged(g, "ERROR", words) }
 
-// readContinuously reads a lock until stop is called, and fails the test if a read does.
+// readContinuously reads a lock until stop is called. Any failed read fails the test.
 func readContinuously(t *testing.T, c *harness.Client) (stop func()) {
 	return readEvery(t, c, 10*time.Millisecond)
 }
 
-// readEvery is readContinuously with another pause between the reads.
+// readEvery is like readContinuously, with the given pause between reads.
 func readEvery(t *testing.T, c *harness.Client, pause time.Duration) (stop func()) {
 	var stopped atomic.Bool
 	var reading sync.WaitGroup
@@ -63,7 +63,7 @@ func readEvery(t *testing.T, c *harness.Client, pause time.Duration) (stop func(
 				err = r.Check(200, "")
 			}
 			if err != nil {
-				t.Errorf("a reload lost a request: %v", err)
+				t.Errorf("a request failed during a reload: %v", err)
 				return
 			}
 			time.Sleep(pause)

@@ -24,8 +24,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// balancer is a load balancer as most are: it has connections only to gateways that are ready, keeps them
-// open, and never sends a request twice if that could do harm.
+// balancer is a typical load balancer: it connects only to gateways that are ready, keeps its connections open, and never
+// retries a request that is unsafe to repeat.
 type balancer struct {
 	mu       sync.Mutex
 	gateways []backend
@@ -85,7 +85,7 @@ func TestRollingRestart_NoRequestFails(t *testing.T) {
 		Rewrite:   func(r *httputil.ProxyRequest) { r.SetURL(&url.URL{Scheme: "http", Host: "gateways"}) },
 		ErrorHandler: func(w http.ResponseWriter, r *http.Request, err error) {
 			if r.Context().Err() == nil {
-				t.Errorf("%s %s: %v", r.Method, r.URL.Path, err)
+				t.Errorf("the balancer failed to forward %s %s: %v", r.Method, r.URL.Path, err)
 			}
 			w.WriteHeader(http.StatusBadGateway)
 		},
@@ -105,7 +105,7 @@ func TestRollingRestart_NoRequestFails(t *testing.T) {
 					harness.Acquire(key, owner, 60), harness.Renew(key, owner, 60), {Method: http.MethodPost, Path: "/page", Body: "text"}, harness.Release(key, owner),
 				} {
 					if got, err := c.Send(r); err != nil || got.Status >= http.StatusBadRequest {
-						t.Errorf("%v, %v", got, err)
+						t.Errorf("request during a rolling restart: got %v, %v; want success", got, err)
 					}
 					served.Add(1)
 				}
@@ -123,7 +123,7 @@ func TestRollingRestart_NoRequestFails(t *testing.T) {
 			status, _ := g.AdminGet("/readyz/forwarding")
 			return status != http.StatusOK
 		})
-		transport.CloseIdleConnections() // or the gateway would close them, maybe just when a request arrives
+		transport.CloseIdleConnections() // otherwise the gateway might close one just as a request arrives
 		g.Wait()
 		more()
 		g.Run()
@@ -134,7 +134,7 @@ func TestRollingRestart_NoRequestFails(t *testing.T) {
 	workers.Wait()
 	t.Logf("%d requests", served.Load())
 	for _, g := range gateways {
-		g.Signal(syscall.SIGTERM) // their delays pass at the same time
+		g.Signal(syscall.SIGTERM) // signal all first, so that their shutdown delays overlap
 	}
 	for _, g := range gateways {
 		g.Wait()

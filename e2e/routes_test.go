@@ -24,7 +24,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// expressServer is a process that runs a script of testdata/express.
+// expressServer is a process that runs a script from testdata/express.
 type expressServer struct {
 	cmd    *exec.Cmd
 	stderr harness.Output
@@ -44,16 +44,16 @@ func startExpressScript(t *testing.T, script string, stdout *harness.Output, env
 	if err := s.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { testkit.AwaitExit(t, s.cmd) }) // stop or the context has ended it
+	t.Cleanup(func() { testkit.AwaitExit(t, s.cmd) }) // by now, stop or the canceled context has ended it
 
 	testkit.Eventually(t, "Express has started", func() bool { return s.stderr.String() != "" })
 	if !strings.Contains(s.stderr.String(), "listening") {
-		t.Fatalf("Express has failed; make setup installs it:\n%s", &s.stderr)
+		t.Fatalf("Express failed to start (run make setup to install it):\n%s", &s.stderr)
 	}
 	return s
 }
 
-// stop shuts the server down gracefully. Requests go on while it drains its connections.
+// stop shuts the server down gracefully. Requests continue while it drains its connections.
 func (s *expressServer) stop(t *testing.T, pause *sync.RWMutex) {
 	t.Helper()
 	s.closeListener(t, pause)
@@ -62,8 +62,8 @@ func (s *expressServer) stop(t *testing.T, pause *sync.RWMutex) {
 	}
 }
 
-// closeListener holds requests back until the listener is closed. The kernel resets a connection that isn't accepted by
-// then, and the gateway must not repeat its POST.
+// closeListener pauses requests until the listener is closed. Otherwise the kernel would reset any connection not yet
+// accepted, and the gateway must not retry a POST.
 func (s *expressServer) closeListener(t *testing.T, pause *sync.RWMutex) {
 	t.Helper()
 	pause.Lock()
@@ -75,27 +75,27 @@ func (s *expressServer) closeListener(t *testing.T, pause *sync.RWMutex) {
 	testkit.Eventually(t, "Express has closed its listener", func() bool { return strings.Contains(s.stderr.String(), "stopping") })
 }
 
-// getVerbatim returns the body at a target, which net/http would escape.
+// getVerbatim requests a target without the escaping that net/http would apply, and returns the response body.
 func getVerbatim(t *testing.T, address, target string) string {
 	t.Helper()
 	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer conn.Close() //nolint:errcheck // has responded
+	defer conn.Close() //nolint:errcheck // the response has been read
 	fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: api\r\n\r\n", target)
 	r, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	if err != nil {
-		t.Fatalf("%s: %v", target, err)
+		t.Fatalf("GET %s: %v", target, err)
 	}
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
-		t.Fatalf("%s: %v", target, err)
+		t.Fatalf("GET %s: %v", target, err)
 	}
 	return string(body)
 }
 
-func TestRoutes_NoSpellingReachesProtectedPathOfExpress(t *testing.T) {
+func TestRoutes_NoPathVariantReachesProtectedExpressHandler(t *testing.T) {
 	t.Parallel()
 	express := redistest.FreeAddr(t)
 	startExpress(t, express, &harness.Output{})
@@ -118,9 +118,9 @@ func TestRoutes_NoSpellingReachesProtectedPathOfExpress(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("of %d spellings, Express takes %d for a protected path; %d harmless ones were forwarded", sent, direct, forwarded)
+	t.Logf("of %d spellings, Express treats %d as a protected path; %d harmless ones were forwarded", sent, direct, forwarded)
 	if direct < 20 || forwarded == 0 || g.Client(t, uuid.New()).Do(harness.Get("/admin")).Body != "protected" {
-		t.Error("the requests don't reach Express' handlers")
+		t.Errorf("%d spellings reached a protected handler directly and %d were forwarded; want at least 20 and 1, and a valid key to reach /admin", direct, forwarded)
 	}
 }
 
@@ -159,12 +159,12 @@ func TestRoutes_RestartsAndReloadsLoseNoRequest(t *testing.T) {
 	arrived := strings.Fields(orders[0].String() + orders[1].String())
 	different := len(slices.Compact(slices.Sorted(slices.Values(arrived))))
 	if t.Logf("%d orders", sent); len(arrived) != sent || different != sent {
-		t.Errorf("%d arrived, %d different ones", len(arrived), different)
+		t.Errorf("the API got %d orders, %d of them distinct; want each of the %d exactly once", len(arrived), different, sent)
 	}
 }
 
-// orderContinuously posts numbered orders until stop is called, and fails the test if one fails. No order is in progress
-// while pause is locked.
+// orderContinuously posts numbered orders until stop is called. Any failed order fails the test. No order is in flight while
+// pause is locked.
 func orderContinuously(t *testing.T, c *harness.Client, pause *sync.RWMutex) (stop func() (sent int)) {
 	var stopped atomic.Bool
 	var last atomic.Int32
@@ -176,7 +176,7 @@ func orderContinuously(t *testing.T, c *harness.Client, pause *sync.RWMutex) (st
 				r, err := c.Send(harness.Request{Method: http.MethodPost, Path: fmt.Sprint("/orders/", last.Add(1)), Body: "{}"})
 				pause.RUnlock()
 				if err != nil || r.Status != http.StatusOK {
-					t.Errorf("%v, %v", r, err)
+					t.Errorf("posting an order: got %v, %v; want 200", r, err)
 				}
 			}
 		})

@@ -18,42 +18,43 @@ import (
 )
 
 const (
-	timetables   = 4 // played at once, each on its own gateway
+	timetables   = 4 // run concurrently, each on its own gateway
 	scheduleOnce = 9 // seconds
 )
 
-// scheduleRounds are played in turn. Their number isn't a multiple of three, so each meets every client in some timetable.
+// scheduleRounds run in order. Their number isn't a multiple of three, so across the timetables each of the three clients
+// goes first in every round.
 var scheduleRounds = []struct {
 	takes            int // seconds
 	sigterm, restart bool
 	overruns         bool // the next round starts before this one has ended
-	runs             int  // that must complete
+	runs             int  // number of runs that must complete
 }{
 	{takes: 0, runs: 1},
-	{takes: 8, runs: 1}, // its mark is still there at the next start
+	{takes: 8, runs: 1}, // its success mark still exists when the next round starts
 	{takes: 5, sigterm: true, runs: 1},
 	{takes: 11, runs: 1}, // longer than the period
 	{takes: 3, restart: true, runs: 1},
-	{takes: 22, overruns: true, runs: 1}, // still running at the next start,
-	{takes: 0, runs: 0},                  // which is skipped, as documented
+	{takes: 22, overruns: true, runs: 1}, // still running when the next round starts
+	{takes: 0, runs: 0},                  // skipped, as documented, because the previous round is still running
 }
 
 // TestSchedule starts three workers, one for each client, like cron on machines whose clocks differ.
 func TestSchedule(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	const folder = "../e2e/testdata/schedule"
+	const dir = "../e2e/testdata/schedule"
 	programs := []string{
-		"gateway run job --once ${ONCE}s -- sh " + folder + "/job.sh",
-		fixture.BuildExample(t, folder+"/main.go"),
-		"node " + folder + "/main.mjs",
+		"gateway run job --once ${ONCE}s -- sh " + dir + "/job.sh",
+		fixture.BuildExample(t, dir+"/main.go"),
+		"node " + dir + "/main.mjs",
 	}
 
 	cases := harness.Together(t)
 	defer cases.Wait()
 	for i := range timetables {
 		first := i * len(scheduleRounds)
-		last := first + len(scheduleRounds) // the first round again, which has to run after the one that is skipped
+		last := first + len(scheduleRounds) // repeats the first round, to check that a run follows the skipped one
 		cases.Run(fmt.Sprintf("rounds %d to %d", first, last), func(t *testing.T) { playRounds(t, programs, first, last) })
 	}
 }
@@ -63,8 +64,8 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 	c := g.Client(t, uuid.New())
 	log := harness.WriteFile(t, "log", "")
 	drift := rand.New(rand.NewPCG(1, uint64(first))) //nolint:gosec // it isn't negative
-	workers := map[string]*fixture.Example{}         // those that may still be running
-	mayRepeat := map[int]bool{}                      // the rounds whose restart has kept a worker waiting beyond the period
+	workers := map[string]*fixture.Example{}         // workers that may still be running
+	mayRepeat := map[int]bool{}                      // rounds in which a restart kept a worker waiting past the period
 
 	for n := first; n <= last; n++ {
 		round := scheduleRounds[n%len(scheduleRounds)]
@@ -88,7 +89,7 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 			g.Run()
 		}
 
-		// The next round begins when this run's period is over, however late the run has started.
+		// The next round begins when this run's period is over, however late the run started.
 		left := scheduleOnce + 1
 		if !round.overruns {
 			for _, worker := range workers {
@@ -97,7 +98,7 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 			clear(workers)
 			left -= round.takes
 
-			// On a busy machine, a worker may reach the restarted gateway only after the period, and then rightly runs the job.
+			// On a busy machine, a worker may reach the restarted gateway only after the period, and then correctly runs the job.
 			mayRepeat[n] = round.restart && time.Since(began) > time.Duration(scheduleOnce+round.takes)*time.Second
 		}
 		time.Sleep(time.Duration(left) * time.Second)
@@ -124,7 +125,7 @@ func checkSchedule(t *testing.T, log string, first, last int, mayRepeat map[int]
 		case event != "start" && running == run:
 			running = ""
 		default:
-			t.Errorf("%q during the run %q", line, running)
+			t.Errorf("got log line %q while run %q was active, want runs not to overlap", line, running)
 		}
 	}
 	for n := first; n <= last; n++ {

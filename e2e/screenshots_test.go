@@ -29,8 +29,8 @@ import (
 
 var screenshots = flag.Bool("screenshots", false, "run TestConsoleScreenshots, which replaces those in docs/images/")
 
-// TestConsoleScreenshots takes the screenshots in the documentation. It takes a minute, because
-// something has to happen first.
+// TestConsoleScreenshots takes the screenshots in the documentation. It runs for a minute because it has to generate
+// activity first.
 func TestConsoleScreenshots(t *testing.T) {
 	if !*screenshots {
 		t.Skip("only with -screenshots")
@@ -90,12 +90,12 @@ routes:
 		if second%10 == 9 {
 			indexer.Renew("reindex", index, 30)
 		}
-		time.Sleep(time.Second) // what the pictures show
+		time.Sleep(time.Second) // the screenshots show this passage of time
 	}
 	cron.Renew("nightly-report", first, 30)
 	for _, holder := range []string{"cron-3 pid 207 report.sh", "cron-1 pid 4790 report.sh"} {
 		waiting := harness.Acquire("nightly-report", uuid.New(), 30).With(harness.HolderHeader, holder)
-		cron.Do(waiting.With("Prefer", "wait=1")) // its refusal tells the history the waiter's name
+		cron.Do(waiting.With("Prefer", "wait=1")) // this refusal records the waiter's name in the history
 		go func() { _, _ = cron.Send(waiting.With("Prefer", "wait=20")) }()
 	}
 	time.Sleep(time.Second)
@@ -136,7 +136,8 @@ func takeRejectedRequest(t *testing.T, b browser, project uuid.UUID) {
 	t.Fatal("none of five requests got 429, with a limit of two")
 }
 
-// inventUsage writes the usage of the last hours. It returns the hour in which one user has used up the first project's quota.
+// inventUsage writes synthetic usage for the given number of past hours. It returns the hour in which one user exhausted the
+// first project's quota.
 func inventUsage(t *testing.T, redisURL string, hours int, projects ...uuid.UUID) (busyHour time.Time) {
 	rows := history.UsageAndListsOf(historytest.Open(t, redisstore.Config{URL: redisURL}, audit.Retention{}))
 	// With the store's lists, this meter would record that counting began just now.
@@ -173,7 +174,7 @@ func inventUsage(t *testing.T, redisURL string, hours int, projects ...uuid.UUID
 	return busyHour
 }
 
-// take opens a page, and saves a screenshot.
+// take opens a page and saves a screenshot.
 func (b browser) take(file, url string, width, height int64, colors string) {
 	b.t.Helper()
 	b.resize(width, height, colors)
@@ -181,7 +182,7 @@ func (b browser) take(file, url string, width, height int64, colors string) {
 	b.save(file, chromedp.CaptureScreenshot())
 }
 
-// resize sets the size of the screen, and whether the user prefers light or dark colors.
+// resize sets the viewport size and the preferred color scheme, light or dark.
 func (b browser) resize(width, height int64, colors string) {
 	b.t.Helper()
 	b.do(chromedp.EmulateViewport(width, height), chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {

@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// sdk is a running testdata/express/sdk.js.
+// sdk is a process running testdata/express/sdk.js.
 type sdk struct {
 	t       *testing.T
 	cmd     *exec.Cmd
@@ -27,7 +27,7 @@ type sdk struct {
 	printed harness.Output
 }
 
-// startSDK waits until a client from npm is ready to call the gateway.
+// startSDK starts the named npm client library and waits until it is ready to call the gateway.
 func startSDK(t *testing.T, g *harness.Gateway, name string) *sdk {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*harness.MaxWait)
@@ -53,11 +53,11 @@ func (s *sdk) untilPrinted(line string) {
 
 // call makes the client send its request.
 func (s *sdk) call(key string) {
-	_, _ = io.WriteString(s.stdin, key) // want shows whether it worked
+	_, _ = io.WriteString(s.stdin, key) // a failed write shows up in sdk.want
 	_ = s.stdin.Close()
 }
 
-// want waits until the client has ended, and compares what it has printed.
+// want waits for the client to exit and checks its output.
 func (s *sdk) want(lines ...string) {
 	s.t.Helper()
 	err := s.cmd.Wait()
@@ -66,7 +66,7 @@ func (s *sdk) want(lines ...string) {
 	}
 }
 
-func TestSDKs_OpenAIGetsAWholeAnswerOverTheExpiry(t *testing.T) {
+func TestSDKs_OpenAIStreamSurvivesTokenExpiry(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	expired, setExpired := context.WithCancel(t.Context())
@@ -74,7 +74,7 @@ func TestSDKs_OpenAIGetsAWholeAnswerOverTheExpiry(t *testing.T) {
 		const part = `data: {"choices":[{"index":0,"delta":{"content":%q}}]}` + "\n\n"
 		w.Header().Set("Content-Type", "text/event-stream")
 		fmt.Fprintf(w, part, "before")
-		_ = http.NewResponseController(w).Flush() // the client sees whether it worked
+		_ = http.NewResponseController(w).Flush() // the client notices a failed flush
 
 		<-expired.Done()
 		fmt.Fprintf(w, part+"data: [DONE]\n\n", "after")
@@ -87,7 +87,7 @@ func TestSDKs_OpenAIGetsAWholeAnswerOverTheExpiry(t *testing.T) {
 	openai.call(token)
 	openai.untilPrinted("before")
 
-	// A subscription ends at the first check after the expiry, and that check sees the answer first.
+	// A subscription ends at the first check after the token expires. That check examines the OpenAI stream first.
 	if got := g.ClientWith(t, token).Do(harness.Get("/v1/events")); got.Status != http.StatusOK {
 		t.Fatalf("the subscription got %v, want 200", got)
 	}
@@ -95,7 +95,7 @@ func TestSDKs_OpenAIGetsAWholeAnswerOverTheExpiry(t *testing.T) {
 	openai.want("before", "after")
 }
 
-func TestSDKs_FailWhenTheMonthIsUsedUp(t *testing.T) {
+func TestSDKs_FailWhenMonthlyQuotaIsUsedUp(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	testkit.AvoidMidnight(3 * time.Minute)

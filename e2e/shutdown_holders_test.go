@@ -73,8 +73,8 @@ func (g *slowGateway) untilPortIsClosed() {
 	})
 }
 
-// wantEnd waits for the process to exit, and checks what the slow request got.
-func (g *slowGateway) wantEnd(status int) {
+// wantExit waits for the process to exit and checks the slow request's status.
+func (g *slowGateway) wantExit(status int) {
 	g.t.Helper()
 	g.Wait()
 	if got := <-g.status; got != status {
@@ -82,17 +82,17 @@ func (g *slowGateway) wantEnd(status int) {
 	}
 }
 
-func TestShutdown_OnlyGatewayServesLocksUntilForwardedRequestsEnd(t *testing.T) {
+func TestShutdown_SoleGatewayServesLocksWhileDraining(t *testing.T) {
 	t.Parallel()
 	for name, store := range map[string]string{"local": harness.BoltURL(t), "Redis": harness.StartRedis(t).URL()} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			testOnlyGatewayServesLocks(t, startSlowGateway(t, store, "10m"))
+			testSoleGatewayServesLocks(t, startSlowGateway(t, store, "10m"))
 		})
 	}
 }
 
-func testOnlyGatewayServesLocks(t *testing.T, g *slowGateway) {
+func testSoleGatewayServesLocks(t *testing.T, g *slowGateway) {
 	project, token := uuid.New(), uuid.New()
 	g.Client(t, project).Acquire("held", token, 600).Granted(http.StatusCreated)
 
@@ -117,27 +117,27 @@ func testOnlyGatewayServesLocks(t *testing.T, g *slowGateway) {
 	before := g.forwarded.Load()
 	refused := c.Do(harness.Get("/"))
 	if p := refused.Problem(); p.Code != "shutting_down" || p.Outcome != "not_applied" || g.forwarded.Load() > before {
-		t.Errorf("a new request got %v, and the API got %d; want shutting_down and not_applied, and none", refused, g.forwarded.Load()-before)
+		t.Errorf("new request while draining: got %v with %d forwarded; want shutting_down and not_applied with none forwarded", refused, g.forwarded.Load()-before)
 	}
 	c.Renew("held", token, 600).Granted(http.StatusOK)
 	c.Release("held", token).Want(http.StatusNoContent, "")
 	c.Acquire("next", token, 600).Granted(http.StatusCreated)
 
 	g.respond()
-	g.wantEnd(http.StatusOK)
+	g.wantExit(http.StatusOK)
 }
 
-func TestShutdown_OnlyGatewayKeepsToTheTimeout(t *testing.T) {
+func TestShutdown_SoleGatewayHonorsTimeout(t *testing.T) {
 	t.Parallel()
 	g := startSlowGateway(t, harness.BoltURL(t), "1s")
 	g.Client(t, uuid.New()).Acquire("held", uuid.New(), 600).Granted(http.StatusCreated)
 
 	g.Signal(syscall.SIGTERM)
-	g.wantEnd(http.StatusBadGateway)
+	g.wantExit(http.StatusBadGateway)
 }
 
 // nginx tries another gateway after a refused connection, but not after a 503.
-func TestShutdown_OtherGatewaysCloseTheirPort(t *testing.T) {
+func TestShutdown_ClosesPortUnlessSoleGatewayWithHolders(t *testing.T) {
 	t.Parallel()
 	startHolding := func(t *testing.T, store string) *slowGateway {
 		g := startSlowGateway(t, store, "10m")
@@ -146,13 +146,13 @@ func TestShutdown_OtherGatewaysCloseTheirPort(t *testing.T) {
 	}
 
 	for name, stop := range map[string]func(*testing.T) *slowGateway{
-		"without holders": func(t *testing.T) *slowGateway {
+		"without lock holders": func(t *testing.T) *slowGateway {
 			g := startSlowGateway(t, harness.BoltURL(t), "10m")
 			g.Client(t, uuid.New()).Renew("free", uuid.New(), 600).Want(http.StatusConflict, "lock_ownership_lost")
 			g.Signal(syscall.SIGTERM)
 			return g
 		},
-		"when another one appears": func(t *testing.T) *slowGateway {
+		"when another gateway starts": func(t *testing.T) *slowGateway {
 			store := harness.StartRedis(t).URL()
 			g := startHolding(t, store)
 			g.Signal(syscall.SIGTERM)
@@ -160,7 +160,7 @@ func TestShutdown_OtherGatewaysCloseTheirPort(t *testing.T) {
 			harness.Start(t, harness.Settings{"GATEWAY_STORE": store})
 			return g
 		},
-		"if the list can't be read": func(t *testing.T) *slowGateway {
+		"when the gateway list can't be read": func(t *testing.T) *slowGateway {
 			redis := harness.StartRedis(t)
 			g := startHolding(t, redis.URL())
 			redis.Signal(t, syscall.SIGSTOP)
@@ -175,7 +175,7 @@ func TestShutdown_OtherGatewaysCloseTheirPort(t *testing.T) {
 			g := stop(t)
 			g.untilPortIsClosed()
 			g.respond()
-			g.wantEnd(http.StatusOK)
+			g.wantExit(http.StatusOK)
 		})
 	}
 }

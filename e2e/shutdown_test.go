@@ -31,7 +31,7 @@ func TestShutdown_FinishesRequestsInFlight(t *testing.T) {
 		all.Go(func() { responses[i], errs[i] = c.Send(harness.Acquire(uuid.NewString(), uuid.New(), 60)) })
 	}
 	testkit.Eventually(t, "all connections are open", func() bool { return fixture.ResourcesOf(t, g).Goroutines >= before+requests-1 })
-	time.Sleep(time.Second) // their requests must arrive, too
+	time.Sleep(time.Second) // give the requests time to arrive, too
 	g.Signal(syscall.SIGTERM)
 	testkit.Eventually(t, "new connections are refused", func() bool {
 		conn, err := harness.Dial(t, g)
@@ -67,12 +67,12 @@ func TestShutdown_TimesOut(t *testing.T) {
 	began := time.Now()
 	g.Stop()
 	if took := time.Since(began); took > 25*time.Second {
-		t.Errorf("the shutdown took %v", took)
+		t.Errorf("the shutdown took %v with a 1 s timeout, want at most 25 s", took)
 	}
 	sending.Wait()
 }
 
-// TestShutdown_IgnoresIdleConnections would take ten minutes if it waited for them.
+// TestShutdown_IgnoresIdleConnections would take ten minutes if the gateway waited for idle connections.
 func TestShutdown_IgnoresIdleConnections(t *testing.T) {
 	t.Parallel()
 	for _, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGINT} {
@@ -89,15 +89,15 @@ func TestShutdown_IgnoresIdleConnections(t *testing.T) {
 	}
 }
 
-// TestShutdown_RespondsToEveryDecision stops a gateway under load. It may refuse requests by then, but
-// every decision, which is a line in the audit log, must have had a response.
+// TestShutdown_RespondsToEveryDecision stops a gateway under load. The gateway may refuse new requests, but every decision
+// in the audit log must have reached its client as a response.
 func TestShutdown_RespondsToEveryDecision(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project)})
 	c := g.Client(t, project)
 	var mu sync.Mutex
-	answered := map[string]bool{}
+	responded := map[string]bool{}
 	var all sync.WaitGroup
 	for range 16 {
 		all.Go(func() {
@@ -110,7 +110,7 @@ func TestShutdown_RespondsToEveryDecision(t *testing.T) {
 					t.Error(err)
 				}
 				mu.Lock()
-				answered[r.Header.Get(harness.RequestIDHeader)] = true
+				responded[r.Header.Get(harness.RequestIDHeader)] = true
 				mu.Unlock()
 			}
 		})
@@ -118,14 +118,14 @@ func TestShutdown_RespondsToEveryDecision(t *testing.T) {
 	testkit.Eventually(t, "100 responses", func() bool {
 		mu.Lock()
 		defer mu.Unlock()
-		return len(answered) >= 100
+		return len(responded) >= 100
 	})
 	g.Signal(syscall.SIGTERM)
 	all.Wait()
 	g.Wait()
 	for _, line := range g.Stdout.Lines() {
-		if !answered[harness.AuditedID(t, line)] {
-			t.Errorf("decided without a response: %s", line)
+		if !responded[harness.AuditedID(t, line)] {
+			t.Errorf("the audit log has a decision that no client got a response for: %s", line)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-func TestSlots_RunWaitsForOne(t *testing.T) {
+func TestSlots_RunWaitsForFreeSlot(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project)})
@@ -19,20 +19,20 @@ func TestSlots_RunWaitsForOne(t *testing.T) {
 	c.Do(harness.AcquireSlot("build", uuid.New(), 2)).Granted(http.StatusCreated)
 	granted := c.Do(harness.AcquireSlot("build", second, 2))
 	if at := granted.Header.Get("Location"); at != "/locks/build.slot-2/lease" {
-		t.Fatalf("the second holder's lease is at %q", at)
+		t.Fatalf("second holder: got Location %q, want /locks/build.slot-2/lease", at)
 	}
 	g.AuditLines(t, granted.Header.Get(harness.RequestIDHeader), 1)[0].WantFields(t, harness.Record{"lock_key": "build.slot-2"})
 
 	run := fixture.StartRun(t, c, "build", "--slots", "2", "--", "sh", "-c", "echo $LOCK_SLOT $LOCK_KEY")
 	c.UntilWaiting("build.slot-1", 1)
 	if list := harness.Call(t, c.Environ(), "", "locks").Stdout; !regexp.MustCompile(`WAITING\nbuild.slot-1 .* 1\nbuild.slot-2 .* 1\n$`).MatchString(list) {
-		t.Errorf("gateway locks prints:\n%s", list)
+		t.Errorf("gateway locks: want both slots listed with one waiter, got:\n%s", list)
 	}
 	g.WantAdmin("/projects/"+project.String()+"/locks/build.slot-1", http.StatusOK, "Waiting clients")
 	c.Release("build.slot-2", second).Want(http.StatusNoContent, "")
 	run.WantExit(0, "waiting")
 	if got := run.Stdout.String(); got != "2 build.slot-2\n" {
-		t.Errorf("the command has printed %q", got)
+		t.Errorf("the command printed %q, want slot 2 and the key build.slot-2", got)
 	}
 	c.Read("build.slot-2").Free()
 

@@ -51,7 +51,7 @@ func (a *restartingAPI) listen() {
 	a.t.Cleanup(a.server.Close)
 }
 
-// serve sends the customers' requests for a while, or until it returns critical notices.
+// serve sends the customers' requests for the duration d. It returns early if the first gateway reports critical notices.
 func (a *restartingAPI) serve(d time.Duration) (critical []health.Notice) {
 	for end := time.Now().Add(d); time.Now().Before(end) && len(critical) == 0; time.Sleep(min(time.Second, time.Until(end))) {
 		for _, c := range a.customers {
@@ -62,7 +62,7 @@ func (a *restartingAPI) serve(d time.Duration) (critical []health.Notice) {
 	return critical
 }
 
-// restart is like serve, but the API is down at first.
+// restart is like serve, but the API is first down and then up for the given durations.
 func (a *restartingAPI) restart(down, up time.Duration) (critical []health.Notice) {
 	a.server.Close()
 	if critical := a.serve(down); len(critical) > 0 {
@@ -73,7 +73,7 @@ func (a *restartingAPI) restart(down, up time.Duration) (critical []health.Notic
 	return a.serve(up)
 }
 
-func TestStatus_StaysCalmDuringTwoDeployments(t *testing.T) {
+func TestStatus_TwoBriefAPIRestartsAreNotCritical(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	api := startRestartingAPI(t)
@@ -86,7 +86,7 @@ func TestStatus_StaysCalmDuringTwoDeployments(t *testing.T) {
 	}
 }
 
-func TestStatus_FindsAnAPIThatKeepsCrashing(t *testing.T) {
+func TestStatus_DetectsAPIThatKeepsCrashing(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	api := startRestartingAPI(t)
@@ -96,7 +96,7 @@ func TestStatus_FindsAnAPIThatKeepsCrashing(t *testing.T) {
 	for range 7 {
 		if critical := api.restart(22*time.Second, 8*time.Second); len(critical) > 0 {
 			if !hasNotice(api.gateways[0], health.Critical, "the API couldn't be reached") {
-				t.Errorf("got %+v, want a notice about the API", critical)
+				t.Errorf("while the API keeps crashing: got %+v, want a notice that it couldn't be reached", critical)
 			}
 			t.Logf("critical after %.0f s", time.Since(began).Seconds())
 			return

@@ -21,12 +21,12 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// hasNotice reports whether a notice of this severity has a text.
+// hasNotice reports whether a notice of the given severity contains text.
 func hasNotice(g *harness.Gateway, severity health.Severity, text string) bool {
 	return strings.Contains(fmt.Sprint(g.Notices(severity)), text)
 }
 
-func TestStatus_SeesWhatBrowsersOnAnotherOriginGet(t *testing.T) {
+func TestStatus_DetectsFailingCrossOriginRequests(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	cases := harness.Together(t)
@@ -79,7 +79,7 @@ func TestStatus_SeesWhatBrowsersOnAnotherOriginGet(t *testing.T) {
 	}
 }
 
-func TestStatus_DaysRoutineRaisesNothingThatLasts(t *testing.T) {
+func TestStatus_RoutineEventsLeaveNoCriticalNotice(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	redis := harness.StartRedis(t)
@@ -90,7 +90,7 @@ func TestStatus_DaysRoutineRaisesNothingThatLasts(t *testing.T) {
 	second := harness.Start(t, first.Settings)
 	projects := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
 
-	// serve sends each customer's requests for a while, and expects calm.
+	// serve sends each customer's requests for the duration d and expects no critical notices.
 	serve := func(during string, d time.Duration, gateways ...*harness.Gateway) {
 		t.Helper()
 		for began := time.Now(); time.Since(began) < d; time.Sleep(time.Second) {
@@ -112,7 +112,7 @@ func TestStatus_DaysRoutineRaisesNothingThatLasts(t *testing.T) {
 		serve("during a rolling restart", 10*time.Second, first, second)
 	}
 
-	// The killed gateway's last report is made older, instead of waiting for minutes.
+	// Backdate the killed gateway's last report instead of waiting for minutes.
 	second.Kill()
 	ageReports := func(by time.Duration) {
 		const list = "{audit}{lists}:gateways"
@@ -152,7 +152,7 @@ func TestStatus_PrintsOneNoticeForOneOutage(t *testing.T) {
 	customer := g.Client(t, uuid.MustParse(g.Settings["GATEWAY_REGISTRY_MANAGERS"]))
 
 	database.Kill()
-	testkit.Eventually(t, "all parts have noticed", func() bool {
+	testkit.Eventually(t, "the registry, usage and the audit history all report the outage", func() bool {
 		customer.Read("key")
 		time.Sleep(time.Second)
 		_, body := g.AdminGet("/readyz")
@@ -166,5 +166,5 @@ func TestStatus_PrintsOneNoticeForOneOutage(t *testing.T) {
 		t.Errorf("gateway status without its database: got %+v; want the exit code 1, one title and four lines with %q, and the hint", r, parts)
 	}
 	t.Log(r.Stdout)
-	g.Kill() // it would wait for the store
+	g.Kill() // a graceful stop would wait for the store
 }

@@ -26,7 +26,7 @@ type terminal struct {
 func openTerminal(t *testing.T, s harness.Settings) *terminal {
 	t.Helper()
 	master, slave := harness.OpenTerminal(t, 80)
-	defer slave.Close() //nolint:errcheck // the shell has it
+	defer slave.Close() //nolint:errcheck // the shell has its own copy
 	shell := exec.CommandContext(t.Context(), "sh", "-i")
 	shell.Dir = t.TempDir()
 	shell.Env = []string{harness.ExitAtOnce}
@@ -47,7 +47,7 @@ func openTerminal(t *testing.T, s harness.Settings) *terminal {
 	return term
 }
 
-// enter types a text, and waits until another one is on the screen.
+// enter types text and waits for the string until to appear on the screen.
 func (term *terminal) enter(text, until string) {
 	term.t.Helper()
 	if _, err := term.master.WriteString(text); err != nil {
@@ -70,30 +70,30 @@ func TestRun_CommandUsesTheTerminal(t *testing.T) {
 
 	const ctrlC, ctrlZ = "\x03", "\x1a"
 	term.enter(run+"B\n", "started B")
-	term.enter(ctrlZ, "topped") // the shell's words differ
+	term.enter(ctrlZ, "topped") // shells print "Stopped" or "stopped"
 	term.enter("echo $((6 * 7))\n", "42")
 	term.enter("fg\n", "fg\r\n")
 	term.enter("more\n", "got more")
 
 	term.enter(run+"C\n", "started C")
 	term.enter(ctrlC, "^C")
-	testkit.Eventually(t, "the shell prompts again", func() bool { // it drops what it gets before
+	testkit.Eventually(t, "the shell prompts again", func() bool { // input typed before the prompt is discarded
 		_, after, _ := strings.Cut(term.screen.String(), "^C")
 		return strings.HasSuffix(after, "$ ") || strings.HasSuffix(after, "# ")
 	})
 	term.enter("echo code $?\n", "code 130")
 	if strings.Contains(term.screen.String(), "exit code 130") {
-		t.Errorf("the script goes on after Ctrl-C: %s", &term.screen)
+		t.Errorf("the script kept running after Ctrl-C: %s", &term.screen)
 	}
 }
 
-// Many programs exit with 130 when they are cancelled with another key. That must not interrupt a script that
-// has called gateway run.
+// Many programs exit with 130 when they are canceled with a key other than Ctrl-C. That must not interrupt the script that
+// called gateway run.
 func TestRun_ExitCode130WithoutCtrlC(t *testing.T) {
 	t.Parallel()
 	term := openTerminal(t, harness.Start(t, nil).Client(t, uuid.New()).Environ())
 	term.enter("exec "+harness.Binary()+" run key -- sh -c 'echo started; exit 130'\n", "started\r\n")
 	if _ = term.shell.Wait(); term.shell.ProcessState.ExitCode() != 130 {
-		t.Errorf("gateway run ended with %v:\n%s", term.shell.ProcessState, &term.screen)
+		t.Errorf("gateway run ended with %v, want exit code 130:\n%s", term.shell.ProcessState, &term.screen)
 	}
 }

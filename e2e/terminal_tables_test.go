@@ -43,7 +43,7 @@ func TestCommands_FitTheTerminal(t *testing.T) {
 	for _, command := range []struct {
 		environ          harness.Settings
 		line             string
-		onScreen, inPipe string // inPipe is what 0.16.0 prints, with single spaces
+		onScreen, inPipe string // inPipe is the output of 0.16.0, with runs of spaces collapsed
 	}{
 		{admin, "audit --since 1h", longPath, "ARRIVED (UTC) REQUEST ID GATEWAY PROJECT OPERATION LOCK OR PATH CALLER TIME TO HEADERS STATUS RESULT"},
 		{admin, "audit " + lostID, "Refused. The lease was force-released", "409 refused: doesn't own the lock"},
@@ -79,7 +79,7 @@ func TestCommands_FitTheTerminal(t *testing.T) {
 	}
 }
 
-// loseLock has another owner take a lock over, and returns the id of the first owner's refused renewal.
+// loseLock lets another owner take over a lock and returns the request ID of the first owner's refused renewal.
 func loseLock(c *harness.Client, name string) (requestID string) {
 	token := uuid.New()
 	c.Acquire(name, token, 600).Granted(http.StatusCreated)
@@ -92,7 +92,8 @@ func hasWords(text, words string) bool {
 	return strings.Contains(strings.Join(strings.Fields(text), " "), words)
 }
 
-// wantFit checks the lines of tables and records, which have two spaces in a row. Prose may wrap.
+// wantFit checks that the lines of tables and records fit the width. It recognizes them by two consecutive spaces. Prose may
+// wrap.
 func wantFit(t *testing.T, command, screen string, width int) {
 	t.Helper()
 	for line := range strings.SplitSeq(screen, "\n") {
@@ -111,12 +112,12 @@ func wantFit(t *testing.T, command, screen string, width int) {
 	}
 }
 
-func TestPolicyCheck_WarningsComeFirstAsWholeLines(t *testing.T) {
+func TestPolicyCheck_PrintsWarningsBeforeSummary(t *testing.T) {
 	t.Parallel()
 	policy := harness.WriteFile(t, "policy.yaml", "projects: {"+uuid.NewString()+": {credits_per_day: 5}}\n")
 
 	screen := harness.RunInTerminal(t, harness.Command(t, nil, "policy", "check", policy), 80).Stdout
 	if !strings.HasPrefix(screen, "warning:") || !strings.Contains(screen, "\nvalid policy for 1 project\n") {
-		t.Errorf("want a warning, and then the summary of one project, but got\n%s", screen)
+		t.Errorf("gateway policy check: want a warning followed by the summary for one project, but got\n%s", screen)
 	}
 }

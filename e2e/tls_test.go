@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// handshake returns what a new connection negotiates.
+// handshake opens a new TLS connection and returns the negotiated state.
 func handshake(t *testing.T, g *harness.Gateway, config *tls.Config) (tls.ConnectionState, error) {
 	t.Helper()
 	config.RootCAs, config.ServerName = g.Roots, "gateway.example"
@@ -27,7 +27,7 @@ func handshake(t *testing.T, g *harness.Gateway, config *tls.Config) (tls.Connec
 	return conn.ConnectionState(), err
 }
 
-func TestTLS(t *testing.T) {
+func TestTLS_NegotiatesOnlySupportedProtocols(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	g := fixture.StartTLS(t, project, certtest.Valid(t))
@@ -44,7 +44,7 @@ func TestTLS(t *testing.T) {
 	} {
 		state, err := handshake(t, g, c.config)
 		if (err == nil) != c.works || state.NegotiatedProtocol == "h2" {
-			t.Errorf("%s: negotiated %q, %v", name, state.NegotiatedProtocol, err)
+			t.Errorf("handshake with %s: got protocol %q, error %v; want success: %t, and never h2", name, state.NegotiatedProtocol, err, c.works)
 		}
 	}
 }
@@ -90,7 +90,7 @@ func TestTLS_ClosesConnectionsWithoutHandshake(t *testing.T) {
 			}
 			got, err := io.ReadAll(conn)
 			if errors.Is(err, os.ErrDeadlineExceeded) || err != nil && !errors.Is(err, syscall.ECONNRESET) || strings.Contains(string(got), "HTTP/1.1 2") {
-				t.Errorf("got %q, %v; want a closed connection", got, err)
+				t.Errorf("reading without a handshake: got %q, %v; want a closed connection", got, err)
 			}
 		})
 	}

@@ -29,7 +29,7 @@ func TestTraces(t *testing.T) {
 		var export collector.ExportTraceServiceRequest
 		body, err := io.ReadAll(r.Body)
 		if err != nil || proto.Unmarshal(body, &export) != nil || r.URL.Path != "/v1/traces" {
-			t.Errorf("%s: %v", r.URL, err)
+			t.Errorf("the collector got a request for %s (read error: %v), want a valid OTLP export to /v1/traces", r.URL, err)
 		}
 		w.Header().Set("Content-Type", "application/x-protobuf")
 		mu.Lock()
@@ -50,7 +50,8 @@ func TestTraces(t *testing.T) {
 	c.Do(harness.Acquire("private-key", uuid.New(), 60).With(harness.RequestIDHeader, id).
 		With("Traceparent", "00-"+traceID+"-"+parentID+"-01")).Granted(http.StatusCreated)
 
-	// A span ends after its response. The next request on the connection has to wait for that, but the shutdown doesn't.
+	// A span ends after its response is sent. The next request on the connection waits for the span to end, but shutdown
+	// doesn't.
 	c.Do(harness.Read("key").With("Authorization", "Bearer wrong")).Want(http.StatusUnauthorized, "unauthorized")
 	g.Stop()
 
@@ -61,7 +62,7 @@ func TestTraces(t *testing.T) {
 		t.Errorf("the request isn't in the client's trace: %v", request)
 	}
 	if string(decision.GetParentSpanId()) != string(request.GetSpanId()) {
-		t.Errorf("the decision isn't a part of the request: %v, %v", decision, request)
+		t.Errorf("the decision's span isn't a child of the request's span: %v, %v", decision, request)
 	}
 	text := request.String() + decision.String()
 	if secret := g.FindSecret(text); secret != "" || strings.Contains(text, "private-key") {
@@ -74,7 +75,7 @@ func TestTraces(t *testing.T) {
 	}
 }
 
-func TestTraces_HeadersThatTheAPIGets(t *testing.T) {
+func TestTraces_PropagatorSettingControlsForwardedHeaders(t *testing.T) {
 	t.Parallel()
 	const parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00"
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -106,7 +107,7 @@ func TestTraces_HeadersThatTheAPIGets(t *testing.T) {
 	}
 }
 
-func TestTraces_WithoutCollector(t *testing.T) {
+func TestTraces_UnreachableCollectorDoesNotFailRequests(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{"OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:1", "OTEL_BSP_SCHEDULE_DELAY": "20"})
 	c := g.Client(t, uuid.New())

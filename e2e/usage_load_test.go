@@ -23,7 +23,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// replyCutter is a relay that passes every request on, but closes the connection instead of some replies.
+// replyCutter is a relay that forwards every request but drops some replies by closing the connection.
 type replyCutter struct {
 	addr    string
 	cutting atomic.Bool
@@ -49,7 +49,7 @@ func startReplyCutter(t *testing.T, server string) *replyCutter {
 	return r
 }
 
-// relay cuts half of the replies to writes of usage.
+// relay drops half of the replies to usage writes while cutting is set.
 func (r *replyCutter) relay(t *testing.T, client net.Conn, addr string) {
 	defer client.Close() //nolint:errcheck // may be closed already
 	server, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", addr)
@@ -80,9 +80,9 @@ type writerFunc func([]byte) (int, error)
 
 func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 
-// TestUsageScenario_EqualsWhatClientsCounted restarts three gateways in turn, kills their store for 20 s, and cuts off
+// TestUsageScenario_MatchesClientCountsDespiteFaults restarts three gateways in turn, kills their store for 20 s, and cuts off
 // its replies.
-func TestUsageScenario_EqualsWhatClientsCounted(t *testing.T) {
+func TestUsageScenario_MatchesClientCountsDespiteFaults(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	cases := harness.Together(t)
@@ -99,7 +99,7 @@ func TestUsageScenario_EqualsWhatClientsCounted(t *testing.T) {
 	})
 }
 
-// countingClients send requests of several projects to one gateway, and count the responses.
+// countingClients sends requests for several projects to a gateway and counts the responses.
 type countingClients struct {
 	mu     sync.Mutex
 	counts map[uuid.UUID]*meter.Counts
@@ -164,7 +164,7 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 		"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "2s", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required",
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("projects: {%s: {requests_per_minute: 500, locks_per_minute: 100}}", limited)),
 
-		"GATEWAY_SHUTDOWN_TIMEOUT": "50s", // a gateway that stops has to outlast the outage, also on a busy machine
+		"GATEWAY_SHUTDOWN_TIMEOUT": "50s", // a stopping gateway must outlast the outage, even on a busy machine
 	}
 	gateways := []*harness.Gateway{harness.Start(t, s), harness.Start(t, s), harness.Start(t, s)}
 	var stops []func()
@@ -174,7 +174,7 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 	restartGateway := func(i int) {
 		stops[i]()
 		gateways[i].Stop()
-		t.Logf("gateway %d has stopped:\n%s", i, gateways[i].Stderr) // it says if sums were left unwritten
+		t.Logf("gateway %d has stopped:\n%s", i, gateways[i].Stderr) // the log says whether any totals were left unwritten
 		gateways[i].Run()
 		stops[i] = clients.start(t, gateways[i])
 	}
@@ -219,6 +219,6 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 		}
 	}
 	if t.Logf("%d replies were cut off", cutter.cuts.Load()); cutter.cuts.Load() == 0 {
-		t.Error("no reply was cut off")
+		t.Error("no reply was cut off, so that fault wasn't tested")
 	}
 }

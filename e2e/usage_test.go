@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-func TestUsage_OutlivesRestartsAndMoves(t *testing.T) {
+func TestUsage_SurvivesRestartsAndStoreCopies(t *testing.T) {
 	t.Parallel()
 	testkit.AvoidMidnight(time.Minute)
 	project, from := uuid.New(), harness.BoltURL(t)
@@ -36,14 +36,14 @@ func TestUsage_OutlivesRestartsAndMoves(t *testing.T) {
 	if got, want := fixture.UsageText(t, g, "--project", "billing", "--by", "caller", "--csv"),
 		"project_id,project_name,caller_kind,caller,requests,failed,limited,lock_requests,lock_limited,estimate\n"+
 			project.String()+",billing,user,'=1+1,3,0,0,0,0,false\n"; got != want {
-		t.Errorf("got %s, want %s", got, want)
+		t.Errorf("gateway usage --csv: got %s, want %s", got, want)
 	}
 
 	for i, to := range []string{harness.StartRedis(t).URL(), pgtest.Start(t).NewDatabase(t).URL(), harness.BoltURL(t)} {
 		g.Stop()
 		for range 2 {
 			if r := harness.Call(t, nil, "", "store", "copy", from, to); r.Code != 0 {
-				t.Fatalf("copying to %s: %+v", to, r)
+				t.Fatalf("store copy to %s: got %+v, want exit code 0", to, r)
 			}
 		}
 		s["GATEWAY_STORE"] = to
@@ -57,12 +57,12 @@ func TestUsage_OutlivesRestartsAndMoves(t *testing.T) {
 		fixture.UntilUsageHas(t, g, int64(4+i))
 		want := fmt.Sprintf("%s billing %s 3 0 %d 0 0 requests_per_day:%[3]d 0", project, time.Now().UTC().Format(time.DateOnly), i+1)
 		if got := fixture.UsageText(t, g, "--by", "day"); !strings.HasSuffix(strings.Join(strings.Fields(got), " "), want) {
-			t.Errorf("in %s: got %s, want %s", to, got, want)
+			t.Errorf("gateway usage after the copy to %s: got %s, want %s", to, got, want)
 		}
 	}
 }
 
-func TestGateways_ListsThoseThatRun(t *testing.T) {
+func TestGateways_ListsOnlyRunningGateways(t *testing.T) {
 	t.Parallel()
 	s := harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}
 	a := harness.Start(t, s)
@@ -73,11 +73,11 @@ func TestGateways_ListsThoseThatRun(t *testing.T) {
 	b.ClientWith(t, "").Do(harness.Get("/page")).Want(http.StatusBadGateway, "upstream_unavailable")
 	list := func() (all []fleet.Gateway) {
 		if _, body := a.AdminGet("/gateways"); json.Unmarshal([]byte(body), &all) != nil {
-			t.Fatal(body)
+			t.Fatalf("GET /gateways: got %q, want a JSON list", body)
 		}
 		return all
 	}
-	testkit.Eventually(t, "one gateway shows the troubles of the other", func() bool {
+	testkit.Eventually(t, "one gateway shows the other's problems", func() bool {
 		for _, g := range list() {
 			if g.PolicyVersion != "" && len(g.Instances) == 1 && len(g.Issuers) == 1 && strings.Contains(fmt.Sprint(g.Warnings), "has no effect") {
 				return true
@@ -87,6 +87,6 @@ func TestGateways_ListsThoseThatRun(t *testing.T) {
 	})
 	b.Stop()
 	if all := list(); len(all) != 1 || all[0].PolicyVersion != "" || all[0].Version == "" {
-		t.Errorf("after a clean stop: %+v", all)
+		t.Errorf("gateway list after a clean stop: got %+v, want only the running gateway, with its version", all)
 	}
 }

@@ -39,16 +39,16 @@ var (
 	}
 )
 
-// drawnPlan is a project with a plan of its own.
-type drawnPlan struct {
+// randomRatePlan is a project with its own randomly generated plan.
+type randomRatePlan struct {
 	project uuid.UUID
-	text    string // the plan in the policy
+	text    string // the plan as written in the policy file
 	rules   []rateRule
-	seed    uint64 // for its requests
+	seed    uint64 // seed for the project's requests
 }
 
-func drawPlan(random *rand.Rand) drawnPlan {
-	plan := drawnPlan{project: uuid.New(), seed: random.Uint64()}
+func newRandomRatePlan(random *rand.Rand) randomRatePlan {
+	plan := randomRatePlan{project: uuid.New(), seed: random.Uint64()}
 	scopes := slices.Sorted(maps.Keys(windowScopes))
 	periods := slices.Sorted(maps.Keys(windowPeriods))
 
@@ -57,17 +57,17 @@ func drawPlan(random *rand.Rand) drawnPlan {
 		scope := scopes[random.IntN(len(scopes))]
 		period := periods[random.IntN(len(periods))]
 		rule := rateRule{period: windowPeriods[period], perCaller: random.IntN(2) == 0, paths: windowScopes[scope]}
-		rule.most = (3 + random.IntN(10)) * min(int(rule.period.Seconds()), 4) // so that most windows fill during the test
+		rule.limit = (3 + random.IntN(10)) * min(int(rule.period.Seconds()), 4) // so that most windows fill during the test
 
 		field := " requests_per_" + period + ":"
 		if rule.perCaller {
 			field = " caller_" + field[1:]
-			rule.most /= 3
+			rule.limit /= 3
 		}
 
 		isQuota := scope == "" && period == "day"
 		if !isQuota && !strings.Contains(fields[scope], field) {
-			fields[scope] += fmt.Sprintf("%s %d,", field, rule.most)
+			fields[scope] += fmt.Sprintf("%s %d,", field, rule.limit)
 			plan.rules = append(plan.rules, rule)
 		}
 	}
@@ -82,15 +82,16 @@ func drawPlan(random *rand.Rand) drawnPlan {
 	return plan
 }
 
-// send lets two users and two workers send requests at the same time, each through any gateway. One worker has a fence.
-func (p drawnPlan) send(t *testing.T, gateways []*harness.Gateway) []sighting {
+// send has two users and two workers send requests concurrently, each through random gateways. One worker sends fenced
+// requests.
+func (p randomRatePlan) send(t *testing.T, gateways []*harness.Gateway) []rateObservation {
 	held := gateways[0].Client(t, p.project).Acquire("report", uuid.New(), 600).Granted(http.StatusCreated)
 	senders := []struct {
 		user  string
 		fence []string
 	}{{user: "ada"}, {user: "bob"}, {}, {fence: []string{fmt.Sprintf("report=%d", held.Token)}}}
 
-	seen := make([][]sighting, len(senders))
+	seen := make([][]rateObservation, len(senders))
 	var running sync.WaitGroup
 	for i, sender := range senders {
 		random := rand.New(rand.NewPCG(p.seed, uint64(i)))
@@ -105,7 +106,7 @@ func (p drawnPlan) send(t *testing.T, gateways []*harness.Gateway) []sighting {
 					return
 				}
 
-				seen[i] = append(seen[i], sighting{got, sender.user})
+				seen[i] = append(seen[i], rateObservation{got, sender.user})
 				time.Sleep(time.Duration(random.IntN(3)) * 80 * time.Millisecond)
 			}
 		})
@@ -115,7 +116,7 @@ func (p drawnPlan) send(t *testing.T, gateways []*harness.Gateway) []sighting {
 	return slices.Concat(seen...)
 }
 
-// clientsOfUser returns a client for each gateway. Without a user, they have a service-role key.
+// clientsOfUser returns a client for each gateway. If user is empty, the clients use a service-role key.
 func clientsOfUser(t *testing.T, gateways []*harness.Gateway, project uuid.UUID, user string) (clients []*harness.Client) {
 	grant := auth.Grant{Kind: auth.ServiceRole, Project: project}
 	if user != "" {
@@ -133,26 +134,28 @@ func TestWindows_AdmitTheirLimitAndNoMore(t *testing.T) {
 	stores := harness.Together(t)
 	defer stores.Wait()
 
-	stores.Run("local", func(t *testing.T) { judgeDrawnPlans(t, 1, harness.Settings{}) })
+	stores.Run("local", func(t *testing.T) { checkRandomRatePlans(t, 1, harness.Settings{}) })
 	stores.Run("redis", func(t *testing.T) {
-		judgeDrawnPlans(t, 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
+		checkRandomRatePlans(t, 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
 	})
-	stores.Run("postgres", func(t *testing.T) { judgeDrawnPlans(t, 2, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}) })
+	stores.Run("postgres", func(t *testing.T) {
+		checkRandomRatePlans(t, 2, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()})
+	})
 	stores.Run("cluster", func(t *testing.T) {
-		judgeDrawnPlans(t, 2, harness.Settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"})
+		checkRandomRatePlans(t, 2, harness.Settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"})
 	})
 	stores.Run("rate limit store", func(t *testing.T) {
-		judgeDrawnPlans(t, 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_RATE_LIMIT_STORE": harness.StartRedis(t).URL()})
+		checkRandomRatePlans(t, 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_RATE_LIMIT_STORE": harness.StartRedis(t).URL()})
 	})
 }
 
-// judgeDrawnPlans starts some gateways with random plans, and judges the traffic of each plan's project.
-func judgeDrawnPlans(t *testing.T, count int, shared harness.Settings) {
+// checkRandomRatePlans starts count gateways with random plans and checks the traffic of each plan's project.
+func checkRandomRatePlans(t *testing.T, count int, shared harness.Settings) {
 	random := rand.New(rand.NewPCG(*windowsSeed, 0))
-	plans := make([]drawnPlan, 6)
+	plans := make([]randomRatePlan, 6)
 	planLines, projectLines := "plans:\n", "projects:\n"
 	for i := range plans {
-		plans[i] = drawPlan(random)
+		plans[i] = newRandomRatePlan(random)
 		planLines += fmt.Sprintf("  p%d: %s\n", i, plans[i].text)
 		projectLines += fmt.Sprintf("  %s: {plan: p%d}\n", plans[i].project, i)
 	}
@@ -165,12 +168,12 @@ func judgeDrawnPlans(t *testing.T, count int, shared harness.Settings) {
 		gateways[i] = harness.Start(t, shared)
 	}
 
-	seen := make([][]sighting, len(plans))
+	seen := make([][]rateObservation, len(plans))
 	projects := harness.Together(t)
 	for i, plan := range plans {
 		projects.Run(fmt.Sprint("plan ", i), func(t *testing.T) {
 			seen[i] = plan.send(t, gateways)
-			if err := judgeRates(plan.rules, seen[i]); err != nil {
+			if err := checkRateRules(plan.rules, seen[i]); err != nil {
 				t.Errorf("with -windows-seed=%d and the plan %s, %v", *windowsSeed, plan.text, err)
 			}
 		})
@@ -187,29 +190,29 @@ func judgeDrawnPlans(t *testing.T, count int, shared harness.Settings) {
 	}
 }
 
-func TestWindows_ExamplesOfTheManualHold(t *testing.T) {
+func TestWindows_DocumentedExamplesEnforceTheirLimits(t *testing.T) {
 	t.Parallel()
 	post := func(path string) harness.Request { return harness.Request{Method: http.MethodPost, Path: path} }
 	const quarter = 15 * time.Minute
 
 	type step struct {
 		harness.Request
-		listed string // a part of RateLimit-Policy
+		listed string // expected substring of RateLimit-Policy
 	}
 	for api, c := range map[string]struct {
 		rules []rateRule
 		steps []step
 	}{
 		"GitHub": {
-			[]rateRule{{most: 5000, period: time.Hour, paths: []string{"/user"}}, {most: 30, period: time.Minute, paths: []string{"/search/issues"}}},
+			[]rateRule{{limit: 5000, period: time.Hour, paths: []string{"/user"}}, {limit: 30, period: time.Minute, paths: []string{"/search/issues"}}},
 			[]step{{harness.Get("/search/issues"), `"route";q=30;w=60`}, {harness.Get("/user"), `"route-hour";q=5000;w=3600`}},
 		},
 		"Strava": {
-			[]rateRule{{most: 200, period: quarter}},
+			[]rateRule{{limit: 200, period: quarter}},
 			[]step{{harness.Get("/athlete"), `"requests-15m";q=200;w=900`}, {post("/uploads"), `"day";q=2000;w=86400`}},
 		},
 		"Stripe": {
-			[]rateRule{{most: 100, period: time.Second, paths: []string{"/v1/charges"}}, {most: 100, period: time.Second, paths: []string{"/v1/balance"}}},
+			[]rateRule{{limit: 100, period: time.Second, paths: []string{"/v1/charges"}}, {limit: 100, period: time.Second, paths: []string{"/v1/balance"}}},
 			[]step{{post("/v1/charges"), `"group-writes-second";q=100;w=1`}, {harness.Get("/v1/balance"), `"group-reads-second";q=100;w=1`}},
 		},
 	} {
@@ -219,19 +222,19 @@ func TestWindows_ExamplesOfTheManualHold(t *testing.T) {
 		})
 		customer := g.Client(t, uuid.New())
 
-		var seen []sighting
+		var seen []rateObservation
 		for _, step := range c.steps {
 			first := len(seen)
 			for range 150 {
-				seen = append(seen, sighting{Response: customer.Do(step.Request)})
+				seen = append(seen, rateObservation{Response: customer.Do(step.Request)})
 			}
 			if got := seen[first].Header.Get("RateLimit-Policy"); !strings.Contains(got, step.listed) {
 				t.Errorf("%s: %s has the RateLimit-Policy %s, want %s in it", api, step.Path, got, step.listed)
 			}
 		}
 
-		if err := judgeRates(c.rules, seen); err != nil {
-			t.Errorf("%s: %v", api, err)
+		if err := checkRateRules(c.rules, seen); err != nil {
+			t.Errorf("the %s example: %v", api, err)
 		}
 	}
 }

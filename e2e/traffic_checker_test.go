@@ -25,31 +25,31 @@ import (
 
 var trafficSeed = flag.Uint64("traffic-seed", 1, "the seed from which the judges of gateway traffic draw their scenes")
 
-// settling is the time after which a report has to have a request.
-const settling = 15 * time.Second
+// trafficReportDelay is the time within which a request must appear in a report.
+const trafficReportDelay = 15 * time.Second
 
-// TestTraffic_EqualsTheTallyOfClientsAndAPI is the judge of the report and the metrics. It knows only what its clients and
-// its API saw. Each count has to equal that, or the report has to say what it lacks.
-func TestTraffic_EqualsTheTallyOfClientsAndAPI(t *testing.T) {
+// TestTraffic_MatchesClientAndAPICounts is the checker for the traffic report and the metrics. It knows only what its
+// clients and its API saw. Each count must match that, or the report must say what is missing.
+func TestTraffic_MatchesClientAndAPICounts(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(*trafficSeed, 1))
 	s := openShop(t, fixture.NewProjects(6), [3]string{})
 
 	all := s.play(s.drawBadDay(random))
-	time.Sleep(settling)
-	s.judgeMetrics(all)
+	time.Sleep(trafficReportDelay)
+	s.checkMetrics(all)
 
 	for source, args := range s.sources() {
-		testkit.Await(int64(len(all)), func() int64 { // for a gateway that a busy machine has held up
+		testkit.Await(int64(len(all)), func() int64 { // a busy machine may have delayed a gateway
 			rows, _ := s.report(args, "--by", "project")
 			return sumOf(rows).Requests
 		})
-		s.judgeReport(source, args, all)
+		s.checkReport(source, args, all)
 	}
 }
 
-// drawBadDay returns ordinary requests, mixed with failures, clients that leave, and each kind of flood.
+// drawBadDay returns ordinary requests mixed with failures, clients that disconnect, and each kind of flood.
 func (s *shop) drawBadDay(random *rand.Rand) (visits []visit) {
 	add := func(least int, change func(v *visit)) {
 		for range least + random.IntN(least) {
@@ -66,7 +66,7 @@ func (s *shop) drawBadDay(random *rand.Rand) (visits []visit) {
 	add(3, func(v *visit) { v.do = doHang })
 	add(3, func(v *visit) { v.do, v.patience = doHang, 2100*time.Millisecond })
 
-	// Each flood is large enough to get a summary at both gateways.
+	// Each flood is large enough that both gateways summarize it in the audit log.
 	visitor := func(v *visit) { *v = v.to("GET /public/posts/{id}", random); v.grant = auth.Grant{} }
 	add(200, visitor)
 	add(150, func(v *visit) { visitor(v); v.do = "500" })
@@ -83,7 +83,7 @@ func (s *shop) drawBadDay(random *rand.Rand) (visits []visit) {
 	return visits
 }
 
-// sources returns the arguments with which a report reads the history, and those for the log files.
+// sources returns the gateway traffic arguments for each data source: the history and the log files.
 func (s *shop) sources() map[string][]string {
 	return map[string][]string{
 		"the history": {"--admin", s.gateways[0].AdminURL},
@@ -101,7 +101,7 @@ type trafficRow struct {
 	BrokeOff  int64   `json:"broke_off"`
 	P50       float64 `json:"p50_ms"`
 
-	mayHaveFailed int64 // in the tally: clients that left at once. On a busy machine, that can take two seconds
+	mayHaveFailed int64 // tally only: clients that disconnected immediately, which counts as a failure if a busy machine takes two seconds
 }
 
 func (r *trafficRow) add(other trafficRow) {
@@ -120,7 +120,7 @@ func sumOf(rows map[string]trafficRow) (sum trafficRow) {
 	return sum
 }
 
-// equals reports whether a row of a report has the counts of this row of the tally.
+// equals reports whether the report's row got has the same counts as r, a row of the tally.
 func (r *trafficRow) equals(got trafficRow) bool {
 	hasFailures := r.Failed <= got.Failed && got.Failed <= r.Failed+r.mayHaveFailed
 	return hasFailures && got.Requests == r.Requests && got.Status4xx == r.Status4xx && got.Status5xx == r.Status5xx && got.BrokeOff == r.BrokeOff
@@ -139,8 +139,8 @@ func (s *shop) report(source []string, flags ...string) (map[string]trafficRow, 
 	return rows, r
 }
 
-// tallyOf adds up what the clients saw, in the rows that rowOf names.
-func tallyOf(all []seen, rowOf func(seen) string) map[string]trafficRow {
+// tallyOf adds up what the clients saw, grouped by the row name that rowOf returns.
+func tallyOf(all []visitResult, rowOf func(visitResult) string) map[string]trafficRow {
 	count := map[bool]int64{true: 1}
 	rows := map[string]trafficRow{}
 	for _, v := range all {
@@ -154,19 +154,19 @@ func tallyOf(all []seen, rowOf func(seen) string) map[string]trafficRow {
 	return rows
 }
 
-func projectOf(v seen) string {
+func projectOf(v visitResult) string {
 	if v.grant.Kind == "" {
 		return "(none)"
 	}
 	return v.grant.Project.String()
 }
 
-func (s *shop) judgeReport(source string, args []string, all []seen) {
+func (s *shop) checkReport(source string, args []string, all []visitResult) {
 	t := s.t
-	everything := tallyOf(all, func(seen) string { return "" })[""]
+	everything := tallyOf(all, func(visitResult) string { return "" })[""]
 
-	// Summaries have a project and a status, so these rows lack nothing.
-	for by, rowOf := range map[string]func(seen) string{"project": projectOf, "status": func(v seen) string { return strconv.Itoa(v.status) }} {
+	// Summaries record the project and the status, so these rows are complete.
+	for by, rowOf := range map[string]func(visitResult) string{"project": projectOf, "status": func(v visitResult) string { return strconv.Itoa(v.status) }} {
 		got, _ := s.report(args, "--by", by)
 		want := tallyOf(all, rowOf)
 		for name, row := range want {
@@ -176,9 +176,9 @@ func (s *shop) judgeReport(source string, args []string, all []seen) {
 		}
 	}
 
-	// Whatever other rows lack is in (no details).
-	byEndpoint := tallyOf(all, func(v seen) string { return v.endpoint })
-	for by, want := range map[string]map[string]trafficRow{"endpoint": byEndpoint, "client": tallyOf(all, func(v seen) string { return v.address }), "minute": nil} {
+	// In other groupings, requests that are missing from a row are counted under "(no details)".
+	byEndpoint := tallyOf(all, func(v visitResult) string { return v.endpoint })
+	for by, want := range map[string]map[string]trafficRow{"endpoint": byEndpoint, "client": tallyOf(all, func(v visitResult) string { return v.address }), "minute": nil} {
 		got, _ := s.report(args, "--by", by)
 		if sum := sumOf(got); !everything.equals(sum) {
 			t.Errorf("%s by %s adds up to %+v, but the clients saw %+v", source, by, sum, everything)
@@ -190,7 +190,7 @@ func (s *shop) judgeReport(source string, args []string, all []seen) {
 		}
 	}
 
-	// A filter gives the whole row, or a warning.
+	// A filtered report has either the complete row or a warning.
 	for name, want := range byEndpoint {
 		got, r := s.report(args, "--endpoint", name)
 		if !want.equals(got[name]) && !strings.Contains(r.Stderr, "warning: ") {
@@ -201,7 +201,7 @@ func (s *shop) judgeReport(source string, args []string, all []seen) {
 		}
 	}
 
-	// Only the history samples requests that were sent.
+	// Only the history samples forwarded requests. The log files have them all.
 	byInstance, r := s.report(args, "--by", "upstream")
 	isSampled := source == "the history" && strings.HasPrefix(r.Stderr, "warning: The history has no details of")
 	for instance, want := range s.atAPI {
@@ -211,7 +211,7 @@ func (s *shop) judgeReport(source string, args []string, all []seen) {
 	}
 }
 
-func (s *shop) judgeMetrics(all []seen) {
+func (s *shop) checkMetrics(all []visitResult) {
 	want := map[string]int64{}
 	for _, v := range all {
 		route := cmp.Or(regexp.MustCompile(`^/(admin|public)`).FindString(v.path), "/")
@@ -233,9 +233,9 @@ func (s *shop) judgeMetrics(all []seen) {
 	}
 }
 
-// TestTraffic_TriesALimitAsTheLimitRefuses is the judge of --try-limit. It sends the same requests to gateways without
-// limits, and to gateways that have them.
-func TestTraffic_TriesALimitAsTheLimitRefuses(t *testing.T) {
+// TestTraffic_TryLimitPredictsActualRefusals is the checker for --try-limit. It sends the same requests to gateways with and
+// without limits.
+func TestTraffic_TryLimitPredictsActualRefusals(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(*trafficSeed, 2))
@@ -258,14 +258,14 @@ func TestTraffic_TriesALimitAsTheLimitRefuses(t *testing.T) {
 	open, limited := openShop(t, customers, [3]string{}), openShop(t, customers, inPolicy)
 	visits := open.drawOrdinaryDay(random)
 
-	var refused []seen
+	var refused []visitResult
 	var since time.Time
 	testkit.InOneMinute(t, func(testing.TB) {
 		since = time.Now()
 		open.play(visits)
-		refused = slices.DeleteFunc(limited.play(visits), func(v seen) bool { return v.status != http.StatusTooManyRequests })
+		refused = slices.DeleteFunc(limited.play(visits), func(v visitResult) bool { return v.status != http.StatusTooManyRequests })
 	})
-	time.Sleep(settling)
+	time.Sleep(trafficReportDelay)
 
 	for i, l := range limits {
 		want := int64(0)
@@ -275,24 +275,24 @@ func TestTraffic_TriesALimitAsTheLimitRefuses(t *testing.T) {
 			}
 		}
 		if want == 0 {
-			t.Fatalf("%s has refused nothing, so the scene shows nothing", inPolicy[i])
+			t.Fatalf("%s refused no requests, so the scenario tests nothing", inPolicy[i])
 		}
 
 		for source, args := range open.sources() {
 			flags := append([]string{"--try-limit", fmt.Sprint(l.field, "=", l.n), "--since", since.UTC().Format(time.RFC3339Nano)}, l.filter...)
 			_, r := open.report(args, flags...)
 
-			// The history only samples visitors, so it may fail instead.
+			// The history keeps only a sample of visitors' requests, so the command may fail instead.
 			mayFail := source == "the history" && l.field == "ip_requests_per_minute"
-			admitsIt := mayFail && r.Code == 1 && strings.Contains(r.Stderr, "The log files have them")
-			if says := fmt.Sprintf("would have refused %d of", want); !strings.Contains(r.Stderr, says) && !admitsIt {
-				t.Errorf("%s has refused %d requests, but %s says: %s%s", inPolicy[i], want, source, r.Stderr, r.Stdout)
+			explainsFailure := mayFail && r.Code == 1 && strings.Contains(r.Stderr, "The log files have them")
+			if says := fmt.Sprintf("would have refused %d of", want); !strings.Contains(r.Stderr, says) && !explainsFailure {
+				t.Errorf("%s refused %d requests, but %s says: %s%s", inPolicy[i], want, source, r.Stderr, r.Stdout)
 			}
 		}
 	}
 }
 
-// drawOrdinaryDay returns requests of which each meets one limit, and some that are refused before any limit.
+// drawOrdinaryDay returns requests that are each subject to one limit, and some that are refused before any limit applies.
 func (s *shop) drawOrdinaryDay(random *rand.Rand) (visits []visit) {
 	for range 600 {
 		v := s.draw(random)
@@ -309,7 +309,7 @@ func (s *shop) drawOrdinaryDay(random *rand.Rand) (visits []visit) {
 	return visits
 }
 
-// limitOf returns the number of the limit that applies to a request.
+// limitOf returns the index of the limit that applies to a request.
 func limitOf(v visit, customers []uuid.UUID) int {
 	if v.grant.Kind == "" {
 		return 2

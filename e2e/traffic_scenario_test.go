@@ -26,9 +26,9 @@ import (
 type shop struct {
 	t         *testing.T
 	gateways  []*harness.Gateway
-	customers []uuid.UUID // the first half has the plan a, and the others b
+	customers []uuid.UUID // the first half is on plan a, the rest on plan b
 
-	hanging sync.Map // for each request that is to hang, a channel that the API closes when it has arrived
+	hanging sync.Map // request ID to a channel that the API closes when a hanging request arrives
 
 	mu    sync.Mutex
 	atAPI map[string]int64 // number of requests by instance
@@ -69,7 +69,7 @@ func openShop(t *testing.T, customers []uuid.UUID, limits [3]string) *shop {
 	return s
 }
 
-// What the API can do with a request, apart from responding with a status.
+// Actions that a request can ask the API for, other than responding with a status.
 const (
 	doSlow     = "slow"
 	doBreakOff = "break off"
@@ -91,7 +91,7 @@ func (s *shop) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_ = http.NewResponseController(w).Flush()
 	case doHang:
 		arrived, _ := s.hanging.Load(r.Header.Get(harness.RequestIDHeader))
-		close(arrived.(chan struct{})) //nolint:errcheck // the map has nothing else
+		close(arrived.(chan struct{})) //nolint:errcheck // the map holds only channels
 		<-r.Context().Done()
 	default:
 		status, _ := strconv.Atoi(do)
@@ -99,7 +99,7 @@ func (s *shop) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// visit is a request that a scene sends.
+// visit is a request that a scenario sends.
 type visit struct {
 	gateway  int
 	grant    auth.Grant // zero for no credential
@@ -111,7 +111,7 @@ type visit struct {
 	patience time.Duration // how long the client waits for an API that hangs
 }
 
-// draw returns a request of a random customer to a random endpoint.
+// draw returns a request from a random customer to a random endpoint.
 func (s *shop) draw(random *rand.Rand) visit {
 	v := visit{
 		gateway: random.IntN(2), address: fmt.Sprint("192.0.2.", 1+random.IntN(5)),
@@ -135,15 +135,15 @@ func (v visit) to(endpoint string, random *rand.Rand) visit {
 	return v
 }
 
-// seen is what became of a visit.
-type seen struct {
+// visitResult is the outcome of a visit.
+type visitResult struct {
 	visit
-	status int // 499 if the client has left
+	status int // 499 if the client disconnected
 }
 
 // play sends the requests, several at a time.
-func (s *shop) play(visits []visit) []seen {
-	all := make([]seen, len(visits))
+func (s *shop) play(visits []visit) []visitResult {
+	all := make([]visitResult, len(visits))
 	running := make(chan struct{}, 16)
 	var clients sync.WaitGroup
 	for i, v := range visits {
@@ -152,9 +152,9 @@ func (s *shop) play(visits []visit) []seen {
 			defer func() { <-running }()
 			status, err := s.send(v)
 			if err != nil {
-				s.t.Errorf("%s: %v", v.endpoint, err)
+				s.t.Errorf("sending %s: %v", v.endpoint, err)
 			}
-			all[i] = seen{visit: v, status: status}
+			all[i] = visitResult{visit: v, status: status}
 		})
 	}
 	clients.Wait()
@@ -167,7 +167,7 @@ func (s *shop) send(v visit) (status int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	defer conn.Close() //nolint:errcheck // all is read
+	defer conn.Close() //nolint:errcheck // everything has been read
 
 	method, _, _ := strings.Cut(v.endpoint, " ")
 	id, arrived := uuid.NewString(), make(chan struct{})
@@ -191,7 +191,7 @@ func (s *shop) send(v visit) (status int, err error) {
 			return 0, io.ErrNoProgress
 		}
 		time.Sleep(v.patience)
-		return 499, conn.(*net.TCPConn).SetLinger(0) //nolint:errcheck // a reset shows at once that the client has left
+		return 499, conn.(*net.TCPConn).SetLinger(0) //nolint:errcheck // a reset makes the disconnect visible immediately
 	}
 
 	response, err := http.ReadResponse(bufio.NewReader(conn), nil)

@@ -9,35 +9,36 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// This file judges rate limits by what clients saw. All servers run on this machine, so a request was counted between the
-// times at which its client sent it and got the response.
+// This file checks rate limits against what clients saw. All servers share this machine's clock, so a request was counted
+// between the time its client sent it and the time the response arrived.
 
 // rateRule is a rate limit of one project, as its customers would describe it.
 type rateRule struct {
-	most      int
+	limit     int
 	period    time.Duration
 	perCaller bool
 	paths     []string // the paths that it counts; nil for all
 }
 
 func (r rateRule) String() string {
-	return fmt.Sprintf("%d in %s (per caller: %t, paths: %v)", r.most, r.period, r.perCaller, r.paths)
+	return fmt.Sprintf("%d in %s (per caller: %t, paths: %v)", r.limit, r.period, r.perCaller, r.paths)
 }
 
-// sighting is a response that a client of the project got.
-type sighting struct {
+// rateObservation is a response that one of the project's clients received.
+type rateObservation struct {
 	harness.Response
 	user string // empty for a service-role key
 }
 
-func (r rateRule) counts(s sighting) bool {
+func (r rateRule) counts(s rateObservation) bool {
 	hasPath := r.paths == nil || slices.Contains(r.paths, s.Request.Path)
 	return hasPath && (!r.perCaller || s.user != "")
 }
 
-// admittedIn returns how many admitted requests share a count with s, in the window that begins at start. Some requests
-// cross a boundary, so there are two numbers: those that surely belong to it, and those that may have been in it before s.
-func (r rateRule) admittedIn(start time.Time, s sighting, all []sighting) (surely, maybeBefore int) {
+// admittedIn returns how many admitted requests share a counter with s in the window that begins at start. Some requests
+// span a window boundary, so it returns two numbers: those definitely in the window, and those that may have been counted in
+// it before s.
+func (r rateRule) admittedIn(start time.Time, s rateObservation, all []rateObservation) (surely, maybeBefore int) {
 	end := start.Add(r.period)
 	for _, other := range all {
 		sharesCount := r.counts(other) && (!r.perCaller || other.user == s.user)
@@ -55,33 +56,33 @@ func (r rateRule) admittedIn(start time.Time, s sighting, all []sighting) (surel
 	return surely, maybeBefore
 }
 
-// judgeRates returns an error for the first response that the rules can't explain.
-func judgeRates(rules []rateRule, all []sighting) error {
+// checkRateRules returns an error for the first response that the rules can't explain.
+func checkRateRules(rules []rateRule, all []rateObservation) error {
 	for _, s := range all {
 		applied := slices.DeleteFunc(slices.Clone(rules), func(r rateRule) bool { return !r.counts(s) })
-		judge := judgeRateRefusal
+		check := checkRateRefusal
 		if s.Status == http.StatusOK {
-			judge = judgeRateAdmission
+			check = checkRateAdmission
 		}
 
-		if err := judge(applied, s, all); err != nil {
+		if err := check(applied, s, all); err != nil {
 			return fmt.Errorf("the user %q sent at %s, and got %v: %w", s.user, s.Sent.Format(time.StampMicro), s.Response, err)
 		}
 	}
 	return nil
 }
 
-func judgeRateAdmission(rules []rateRule, s sighting, all []sighting) error {
+func checkRateAdmission(rules []rateRule, s rateObservation, all []rateObservation) error {
 	for _, rule := range rules {
-		if admitted, _ := rule.admittedIn(s.Sent.Truncate(rule.period), s, all); admitted > rule.most {
+		if admitted, _ := rule.admittedIn(s.Sent.Truncate(rule.period), s, all); admitted > rule.limit {
 			return fmt.Errorf("its window has admitted %d requests, want at most %v", admitted, rule)
 		}
 	}
 	return nil
 }
 
-// judgeRateRefusal wants a full window, and a Retry-After that leads to that window's end.
-func judgeRateRefusal(rules []rateRule, s sighting, all []sighting) error {
+// checkRateRefusal requires a full window and a Retry-After that points to the end of that window.
+func checkRateRefusal(rules []rateRule, s rateObservation, all []rateObservation) error {
 	if err := s.Check(http.StatusTooManyRequests, "rate_limited"); err != nil {
 		return err
 	}
@@ -94,7 +95,7 @@ func judgeRateRefusal(rules []rateRule, s sighting, all []sighting) error {
 	var fullUntil []time.Time
 	for _, rule := range rules {
 		for start := s.Sent.Truncate(rule.period); start.Before(s.Received); start = start.Add(rule.period) {
-			if _, admitted := rule.admittedIn(start, s, all); admitted >= rule.most {
+			if _, admitted := rule.admittedIn(start, s, all); admitted >= rule.limit {
 				fullUntil = append(fullUntil, start.Add(rule.period))
 			}
 		}
@@ -105,10 +106,10 @@ func judgeRateRefusal(rules []rateRule, s sighting, all []sighting) error {
 
 	// The wait is rounded up, and a gateway that remembers a refusal can only estimate the store's clock.
 	const slack = 2 * time.Second
-	isAwaited := func(end time.Time) bool {
+	matchesRetryAfter := func(end time.Time) bool {
 		return !s.Received.Add(wait+time.Second/2).Before(end) && s.Sent.Add(wait-slack).Before(end)
 	}
-	if !slices.ContainsFunc(fullUntil, isAwaited) {
+	if !slices.ContainsFunc(fullUntil, matchesRetryAfter) {
 		return fmt.Errorf("it has to wait for %s, but its full windows end at %v", wait, fullUntil)
 	}
 	return nil

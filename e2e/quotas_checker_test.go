@@ -18,15 +18,15 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// This file has the part of the judge for bills that compares the API's tally with small quotas. Its scenes are in
-// quotas_scenes_test.go.
+// This file contains the part of the billing checker that compares the API's tally with small quotas. Its scenarios are in
+// quotas_scenarios_test.go.
 
-// The routes of a freeTier. Each has its index as its path.
+// The routes of a freeTier. Each route's path is its index.
 const (
 	freeRoute = iota
 	cheapRoute
 	costlyRoute
-	meteredRoute // has a cost_header, which never names more than its cost
+	meteredRoute // has a cost_header, which never reports more than the route's cost
 )
 
 // freeTier is a business whose customers have small quotas.
@@ -37,8 +37,8 @@ type freeTier struct {
 	users    []*freeUser
 
 	// The business's mutex protects these.
-	arrived map[string]map[string]bool // ids of the requests that have reached the API, by project; a retry has the same id
-	held    chan struct{}              // the API holds the requests that ask for it until this is closed
+	arrived map[string]map[string]bool // IDs of the requests that reached the API, by project; a retry keeps its ID
+	held    chan struct{}              // the API blocks requests that have a "hold" parameter until this is closed
 }
 
 // freeUser is a project with one quota.
@@ -75,7 +75,8 @@ func openFreeTier(t *testing.T, source rand.Source, gateways int, s harness.Sett
 	return f
 }
 
-// addGuard starts an app whose guarded handler calls the API. It ignores routes, and so uses only quotas of requests.
+// addGuard starts an app whose guarded handler calls the API. The guard ignores routes, so it uses only request quotas, not
+// credits.
 func (f *freeTier) addGuard() {
 	f.guard = harness.New(f.t, f.settings)
 	f.guard.Settings[guardedAPI] = fmt.Sprintf("%s/%d?status=200", f.settings["GATEWAY_UPSTREAM"], freeRoute)
@@ -89,7 +90,7 @@ func (f *freeTier) gatewaysAndGuard() []*harness.Gateway {
 	return append([]*harness.Gateway{f.guard}, f.gateways...)
 }
 
-// signUp adds a project for each field, and draws its quota.
+// signUp adds a project with a random quota for each policy field.
 func (f *freeTier) signUp(fields ...string) (added []*freeUser) {
 	for _, field := range fields {
 		u := &freeUser{project: uuid.New(), field: field, quota: 40 + f.random.Int64N(60), billingDay: 1 + f.random.IntN(31)}
@@ -107,8 +108,8 @@ func (f *freeTier) signUp(fields ...string) (added []*freeUser) {
 	return added
 }
 
-// publishPolicy returns when all gateways have the users' current limits. Every second user has a rate limit too, which
-// is high enough for blocks.
+// publishPolicy writes the users' current limits and waits until all gateways have loaded them. Every other user also gets a
+// rate limit, high enough that gateways count its requests in blocks.
 func (f *freeTier) publishPolicy() {
 	file := f.settings["GATEWAY_POLICY_FILE"]
 	policy, _, _ := strings.Cut(harness.ReadFile(f.t, file), "projects:\n")
@@ -125,7 +126,7 @@ func (f *freeTier) publishPolicy() {
 	}
 }
 
-// ServeHTTP notes a request, and lets the business respond.
+// ServeHTTP records a request and passes it to the business's handler.
 func (f *freeTier) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	project, id, _ := strings.Cut(r.Header.Get("X-Order"), " ")
 	var held chan struct{}
@@ -151,8 +152,8 @@ func (u *freeUser) order(route any, query string) harness.Request {
 	return harness.Get(fmt.Sprintf("/%v?%s", route, query)).With("X-Order", u.project.String()+" "+uuid.NewString())
 }
 
-// drawOrder returns a request that may fail at the API, cost less than it reserves, or never be sent.
-func (u *freeUser) drawOrder(random *rand.Rand) harness.Request {
+// randomOrder returns a request that may fail at the API, cost less than it reserves, or never be forwarded.
+func (u *freeUser) randomOrder(random *rand.Rand) harness.Request {
 	query := fmt.Sprintf("status=%d&pause=%s&manner=%s&cost=%d", oneOf(random, 200, 200, 404, 500), oneOf(random, "0s", "0s", "20ms"),
 		oneOf(random, "plain", "plain", "plain", "plain", "crash"), random.IntN(6))
 
@@ -179,20 +180,21 @@ func (f *freeTier) served(u *freeUser) (n int64) {
 	return n
 }
 
-// rush starts parallel clients for each user. Its result waits until each is told that the quota is used up.
-func (f *freeTier) rush(users ...*freeUser) (wait func()) {
+// startClients starts concurrent clients for each user. The returned function waits until each client has been told that the
+// quota is used up.
+func (f *freeTier) startClients(users ...*freeUser) (wait func()) {
 	var all sync.WaitGroup
 	f.t.Cleanup(func() { testkit.Wait(f.t, all.Wait, "the clients to stop") })
 	for _, u := range users {
 		for range 4 + f.random.IntN(6) {
 			random := rand.New(rand.NewPCG(f.random.Uint64(), 0))
 			all.Go(func() {
-				f.untilUsedUp(u, random, func() harness.Request { return u.drawOrder(random) })
-				f.untilUsedUp(u, random, func() harness.Request { return u.order(cheapRoute, "status=200") }) // takes the last credits
+				f.untilUsedUp(u, random, func() harness.Request { return u.randomOrder(random) })
+				f.untilUsedUp(u, random, func() harness.Request { return u.order(cheapRoute, "status=200") }) // spends the last credits
 
-				// A request counts just before the API sees it, so only credits can be compared at once.
+				// A request is counted just before the API sees it, so only credits can be compared immediately.
 				if got := f.served(u); u.inCredits() && got < u.quota {
-					f.t.Errorf("%v was told that it's used up when the API had served %d", u, got)
+					f.t.Errorf("%v got 402 when the API had served only %d, want the full quota", u, got)
 				}
 			})
 		}
@@ -200,14 +202,14 @@ func (f *freeTier) rush(users ...*freeUser) (wait func()) {
 	return all.Wait
 }
 
-// untilUsedUp sends requests to random gateways, until one responds with 402.
+// untilUsedUp sends requests to random gateways until one responds with 402.
 func (f *freeTier) untilUsedUp(u *freeUser, random *rand.Rand, next func() harness.Request) {
 	for began := time.Now(); time.Since(began) < 2*harness.MaxWait; time.Sleep(time.Millisecond) {
 		got, err := oneOf(random, u.clients...).Send(next())
 		switch {
 		case got.Status == http.StatusPaymentRequired:
 			return
-		case saysTryAgain(got):
+		case asksForRetryInOneSecond(got):
 			time.Sleep(time.Second)
 		case err != nil, got.Status == http.StatusTooManyRequests, got.Status == http.StatusServiceUnavailable:
 			f.t.Errorf("%v got %v, %v; want no refusal but 402, or 429 with Retry-After: 1", u, got, err)
@@ -217,34 +219,34 @@ func (f *freeTier) untilUsedUp(u *freeUser, random *rand.Rand, next func() harne
 	f.t.Errorf("%v never got 402; the API has served %d", u, f.served(u))
 }
 
-func saysTryAgain(r harness.Response) bool {
+func asksForRetryInOneSecond(r harness.Response) bool {
 	return r.Status == http.StatusTooManyRequests && r.Header.Get("Retry-After") == "1"
 }
 
-// wantExact uses up the quotas, and checks that the API has served each in full, and no more.
-func (f *freeTier) wantExact(scene string, users ...*freeUser) {
-	f.rush(users...)()
+// wantExact uses up the quotas and checks that the API served each user exactly its quota.
+func (f *freeTier) wantExact(scenario string, users ...*freeUser) {
+	f.startClients(users...)()
 	for _, u := range users {
 		if got := f.served(u); got != u.quota {
-			f.t.Errorf("%s: the API has served %d to %v, want exactly its quota", scene, got, u)
+			f.t.Errorf("%s: the API has served %d to %v, want exactly its quota", scenario, got, u)
 		}
 	}
 }
 
-// wantBounded causes a fault while clients use up new quotas. Each gateway may then admit a whole quota, but no project
-// may get less than one.
-func (f *freeTier) wantBounded(scene string, fault func()) {
+// wantBounded injects a fault while clients use up new quotas. Each gateway may then admit a whole quota, but no project may
+// get less than its quota.
+func (f *freeTier) wantBounded(scenario string, fault func()) {
 	users := f.signUp(quotaFields...)
-	wait := f.rush(users...)
-	testkit.Eventually(f.t, "the clients are at work", func() bool { return f.served(users[0]) >= 5 })
+	wait := f.startClients(users...)
+	testkit.Eventually(f.t, "the clients are sending requests", func() bool { return f.served(users[0]) >= 5 })
 	fault()
 	wait()
 
 	for _, u := range users {
 		got := f.served(u)
-		f.t.Logf("%s: the API has served %d to %v", scene, got, u)
+		f.t.Logf("%s: the API has served %d to %v", scenario, got, u)
 		if got < u.quota || got > u.quota*int64(len(u.clients)) {
-			f.t.Errorf("%s: the API has served %d to %v, want between 1 and %d times its quota", scene, got, u, len(u.clients))
+			f.t.Errorf("%s: the API has served %d to %v, want between 1 and %d times its quota", scenario, got, u, len(u.clients))
 		}
 	}
 }
