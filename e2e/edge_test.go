@@ -66,7 +66,7 @@ func TestConnections_OneClientCannotExhaustCapacity(t *testing.T) {
 
 // This test stops a gateway while clients hold connections open. The last request on each connection had a body and got
 // an error response.
-func TestShutdown_ClosesManyConnectionsConcurrently(t *testing.T) {
+func TestShutdown_ClosesManyConnectionsPromptly(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{"GATEWAY_SHUTDOWN_TIMEOUT": "10m"})
 	for range 20 {

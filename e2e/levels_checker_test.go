@@ -285,7 +285,7 @@ func (m *chatModel) check(healed time.Time) {
 	}
 }
 
-func isExcused(at time.Time, exemptions []timeSpan) bool {
+func isExempt(at time.Time, exemptions []timeSpan) bool {
 	return slices.ContainsFunc(exemptions, func(s timeSpan) bool { return s.has(at) })
 }
 
@@ -295,7 +295,7 @@ func (m *chatModel) checkPermits(p *chatCustomer, exemptions []timeSpan) {
 	most := 0
 	for _, a := range p.arrivals {
 		allowed := p.permits
-		if isExcused(a.at, exemptions) {
+		if isExempt(a.at, exemptions) {
 			allowed *= len(m.gateways)
 		}
 		if a.running > allowed {
@@ -319,7 +319,7 @@ func (m *chatModel) checkBucket(exemptions []timeSpan, healed time.Time) {
 	for first := range arrivals {
 		var tokens int64
 		for _, a := range arrivals[first:] {
-			if isExcused(a.at, exemptions) {
+			if isExempt(a.at, exemptions) {
 				break
 			}
 

@@ -108,8 +108,8 @@ func (f *freeTier) signUp(fields ...string) (added []*freeUser) {
 	return added
 }
 
-// publishPolicy writes the users' current limits and waits until all gateways have loaded them. Every other user also gets a
-// rate limit, high enough that gateways count its requests in blocks.
+// publishPolicy writes the users' current limits and waits until all gateways have loaded them. Every second user also gets
+// a rate limit, high enough that gateways count its requests in blocks.
 func (f *freeTier) publishPolicy() {
 	file := f.settings["GATEWAY_POLICY_FILE"]
 	policy, _, _ := strings.Cut(harness.ReadFile(f.t, file), "projects:\n")

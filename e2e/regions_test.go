@@ -174,7 +174,7 @@ func TestRegions_DocumentedHAProxyRoutesLocksToHomeRegion(t *testing.T) {
 		return strings.Contains(r.home.Stdout.String(), `"client":"127.0.0.2"`)
 	})
 
-	// New clients reuse the open connections. Each haproxy thread may open its own if another thread is using the idle one.
+	// New clients reuse the open connections. Each haproxy thread may open its own if the existing one is busy.
 	const clients = 12
 	for range clients {
 		r.visitor(t).Renew("report", owner, 600).Granted(http.StatusOK)

@@ -90,7 +90,7 @@ routes:
 		if second%10 == 9 {
 			indexer.Renew("reindex", index, 30)
 		}
-		time.Sleep(time.Second) // the screenshots show this passage of time
+		time.Sleep(time.Second) // spread the activity over time for the screenshots
 	}
 	cron.Renew("nightly-report", first, 30)
 	for _, holder := range []string{"cron-3 pid 207 report.sh", "cron-1 pid 4790 report.sh"} {

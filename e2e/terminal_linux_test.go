@@ -47,7 +47,7 @@ func openTerminal(t *testing.T, s harness.Settings) *terminal {
 	return term
 }
 
-// enter types text and waits for the string until to appear on the screen.
+// enter types text and waits for the expected output, until, to appear on the screen.
 func (term *terminal) enter(text, until string) {
 	term.t.Helper()
 	if _, err := term.master.WriteString(text); err != nil {

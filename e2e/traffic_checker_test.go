@@ -23,7 +23,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-var trafficSeed = flag.Uint64("traffic-seed", 1, "the seed from which the judges of gateway traffic draw their scenes")
+var trafficSeed = flag.Uint64("traffic-seed", 1, "random seed for the gateway traffic checkers' scenarios")
 
 // trafficReportDelay is the time within which a request must appear in a report.
 const trafficReportDelay = 15 * time.Second
@@ -101,7 +101,9 @@ type trafficRow struct {
 	BrokeOff  int64   `json:"broke_off"`
 	P50       float64 `json:"p50_ms"`
 
-	mayHaveFailed int64 // tally only: clients that disconnected immediately, which counts as a failure if a busy machine takes two seconds
+	// mayHaveFailed is set only in the tally. It counts clients that disconnected immediately. On a busy machine, that can
+	// take two seconds, and the request then counts as failed.
+	mayHaveFailed int64
 }
 
 func (r *trafficRow) add(other trafficRow) {
@@ -201,7 +203,7 @@ func (s *shop) checkReport(source string, args []string, all []visitResult) {
 		}
 	}
 
-	// Only the history samples forwarded requests. The log files have them all.
+	// The history may keep only a sample of the forwarded requests, but the log files must have them all.
 	byInstance, r := s.report(args, "--by", "upstream")
 	isSampled := source == "the history" && strings.HasPrefix(r.Stderr, "warning: The history has no details of")
 	for instance, want := range s.atAPI {

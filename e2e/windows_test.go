@@ -21,7 +21,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-var windowsSeed = flag.Uint64("windows-seed", 1, "the seed from which the judge of rate limits draws its plans and requests")
+var windowsSeed = flag.Uint64("windows-seed", 1, "random seed for the rate limit checker's plans and requests")
 
 const windowRoutes = `
 routes:
