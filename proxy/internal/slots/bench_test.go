@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// BenchmarkNext measures the search for the next request, if all clients but the last have to be passed over.
+// BenchmarkNext measures the search for the next request when every client but the last has to be skipped.
 func BenchmarkNext(b *testing.B) {
 	for _, clients := range []int{1000, 20_000} {
 		b.Run(fmt.Sprint(clients, " clients"), func(b *testing.B) {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// use lets a request of the client wait for the slot and hold it. The next request to get it is a stranger's.
+// use simulates a request from client that waits for the slot and then holds it. Afterward, client 0 takes the slot back.
 func (s *oneSlot) use(client int, wait, hold time.Duration, outcome Outcome) {
 	s.send(client, wait, "user")
 	s.pass(Unused)
@@ -14,14 +14,15 @@ func (s *oneSlot) use(client int, wait, hold time.Duration, outcome Outcome) {
 	s.held, _ = s.TryAcquire(address(0))
 }
 
-// waste wastes a slot of each client, after a wait of 9 s and at an age of 10 s. That makes 4.5 to 15 s risky.
+// waste makes each client waste a slot: its request waits 9 s and is lost at an age of 10 s. Once enough slots are
+// wasted, ages from 4.5 to 15 s become risky.
 func (s *oneSlot) waste(clients ...int) {
 	for _, client := range clients {
 		s.use(client, 9*time.Second, time.Second, Lost)
 	}
 }
 
-func TestRule_WhatMakesAnAgeRisky(t *testing.T) {
+func TestRiskyRange_DependsOnRecentWastedSlots(t *testing.T) {
 	finish := func(s *oneSlot, n int) {
 		for range n {
 			s.use(1, time.Second, 0, Finished)
@@ -64,7 +65,7 @@ func TestRule_WhatMakesAnAgeRisky(t *testing.T) {
 	}
 }
 
-func TestRule_RiskyRequestsGoLast(t *testing.T) {
+func TestRiskyRange_RiskyRequestsGoLast(t *testing.T) {
 	withOneSlot(t, func(t *testing.T, s *oneSlot) {
 		s.waste(8, 8, 8, 9)
 		s.send(1, 14*time.Second, "14 s")
@@ -78,9 +79,9 @@ func TestRule_RiskyRequestsGoLast(t *testing.T) {
 	})
 }
 
-func TestRule_RangeOfAWaitingClientIsItsOwn(t *testing.T) {
+func TestRiskyRange_AppliesOnlyToClientWithBacklog(t *testing.T) {
 	withOneSlot(t, func(t *testing.T, s *oneSlot) {
-		s.waste(9, 9, 9) // one further client would make this range apply to all
+		s.waste(9, 9, 9) // a second client would make this range apply to everyone
 		s.send(1, 9*time.Second, "wasted")
 		s.wantNext(t, "wasted")
 
@@ -95,7 +96,7 @@ func TestRule_RangeOfAWaitingClientIsItsOwn(t *testing.T) {
 	})
 }
 
-func TestRule_NoSlotStaysFreeForAClientWithoutAShare(t *testing.T) {
+func TestRiskyRange_RiskyRequestGoesBeforeClientOverItsShare(t *testing.T) {
 	withOneSlot(t, func(t *testing.T, s *oneSlot) {
 		s.waste(8, 8, 8, 9)
 		s.shares.Limit = 4
@@ -110,7 +111,7 @@ func TestRule_NoSlotStaysFreeForAClientWithoutAShare(t *testing.T) {
 	})
 }
 
-func TestRule_RetryDoesNotKeepTheRangeFromOthers(t *testing.T) {
+func TestRiskyRange_RetryDoesNotCountAsBacklog(t *testing.T) {
 	withOneSlot(t, func(t *testing.T, s *oneSlot) {
 		s.waste(9, 9, 9)
 		s.send(1, 9*time.Second, "wasted")
@@ -125,7 +126,7 @@ func TestRule_RetryDoesNotKeepTheRangeFromOthers(t *testing.T) {
 	})
 }
 
-func TestRule_PassedOverClientIsConsideredAgain(t *testing.T) {
+func TestRiskyRange_SkippedClientIsConsideredAgain(t *testing.T) {
 	withOneSlot(t, func(t *testing.T, s *oneSlot) {
 		s.waste(8, 8, 8, 9)
 		s.send(1, 13*time.Second, "grows old")

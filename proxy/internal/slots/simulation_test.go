@@ -16,14 +16,14 @@ const (
 	simulatedWorkers = 4
 )
 
-// simulation sends requests through Slots to an API, on the clock of synctest, and treats them as the proxy does. It
-// handles one event at a time, so a seed always gives the same history.
+// simulation sends requests through Slots to a simulated API, handling them as the proxy does. It runs on synctest's
+// fake clock and processes one event at a time, so a given seed always produces the same history.
 type simulation struct {
-	service  time.Duration // the API's mean time for one request, and the unit of all other times
-	workers  int           // number of requests that the API works on at once
+	service  time.Duration // the API's mean time per request, and the unit for all other times
+	workers  int           // number of requests that the API handles concurrently
 	longTail bool          // true if a few requests take much longer than the others
 	stops    bool          // true if the API stops work that the gateway has abandoned
-	prompt   bool          // true if the gateway notices at once that a client has left
+	prompt   bool          // true if the gateway notices a disconnect immediately
 
 	random *rand.Rand
 	slots  *Slots
@@ -42,18 +42,18 @@ type simulation struct {
 	justGranted []*request
 }
 
-// request is one request of a simulation. Its times count from the simulation's start.
+// request is one simulated request. Its times are relative to the start of the simulation.
 type request struct {
 	id, client int
 	arrived    time.Duration
-	ended      time.Duration // when its client got the response, or left
+	ended      time.Duration // when its client got the response or disconnected
 	served     bool
 	left       bool
 	then       func(*request) // what its client does next; may be nil
 
 	abort     func()
-	slot      Slot // zero unless it holds one
-	abandoned bool // true once the gateway has noticed that its client has left
+	slot      Slot // zero unless the request holds a slot
+	abandoned bool // true once the gateway has noticed that the client disconnected
 	isWorking bool // true while it occupies one of the API's workers
 }
 
@@ -69,21 +69,22 @@ func (s *simulation) simulate(t *testing.T, seed uint64, setUp func()) {
 		setUp()
 
 		for s.events.Len() > 0 {
-			e := heap.Pop(&s.events).(event) //nolint:errcheck,forcetypeassert // the heap has nothing else
+			e := heap.Pop(&s.events).(event) //nolint:errcheck,forcetypeassert // the heap holds only events
 			time.Sleep(e.at - s.now())
 			e.happen()
 			s.forwardGranted()
 		}
 
 		if used, waiting := s.slots.Used(), s.slots.Waiting(); used+waiting > 0 {
-			t.Errorf("all requests have ended, but %d slots are in use, and %d requests wait", used, waiting)
+			t.Errorf("after all requests ended: got %d slots in use and %d requests waiting, want none", used, waiting)
 		}
 	})
 }
 
 func (s *simulation) now() time.Duration { return time.Since(s.began) }
 
-// times returns the duration of n service times. It's a multiple of a billionth of one, so it scales exactly.
+// times returns n service times as a duration. If the service time is a whole number of seconds, the result is a
+// multiple of a billionth of it, so that it scales exactly.
 func (s *simulation) times(n float64) time.Duration {
 	if s.service%time.Second == 0 {
 		return time.Duration(n*1e9) * (s.service / time.Second)
@@ -96,7 +97,7 @@ func (s *simulation) after(d time.Duration, happen func()) {
 	heap.Push(&s.events, event{at: s.now() + d, number: s.events.scheduled, happen: happen})
 }
 
-// randomly calls send at random moments, on average rate times in each service time.
+// randomly calls send at random intervals, on average rate times per service time.
 func (s *simulation) randomly(rate float64, send func()) {
 	s.after(s.times(s.random.ExpFloat64()/rate), func() {
 		if s.now() < s.end {
@@ -115,7 +116,7 @@ func (s *simulation) loop(client int, patience float64) {
 	})
 }
 
-// send sends a request whose client leaves after patience service times.
+// send sends a request whose client disconnects after patience service times.
 func (s *simulation) send(client int, patience float64, then func(*request)) {
 	r := &request{id: len(s.requests), client: client, arrived: s.now(), then: then}
 	s.requests = append(s.requests, r)
@@ -135,7 +136,7 @@ func (s *simulation) send(client int, patience float64, then func(*request)) {
 	}()
 }
 
-// leave ends a client's patience.
+// leave disconnects the request's client, unless it has already been served.
 func (s *simulation) leave(r *request) {
 	if r.served {
 		return
@@ -151,7 +152,7 @@ func (s *simulation) leave(r *request) {
 	s.after(poll+time.Duration(s.random.Int64N(int64(poll))), func() { s.abandon(r) })
 }
 
-// abandon is called when the gateway notices that a client has left.
+// abandon is called when the gateway notices that a client has disconnected.
 func (s *simulation) abandon(r *request) {
 	r.abandoned = true
 	if r.abort != nil {
@@ -175,9 +176,9 @@ func (r *request) release(outcome Outcome) {
 	r.slot = Slot{}
 }
 
-// forwardGranted passes the requests that have just got a slot to the API.
+// forwardGranted sends the API the requests that were just granted a slot.
 func (s *simulation) forwardGranted() {
-	const longWait = 400 * time.Millisecond // after this, the proxy sends nothing for a client that has left
+	const longWait = 400 * time.Millisecond // after a longer wait, the proxy checks for a disconnect before sending
 
 	for synctest.Wait(); len(s.justGranted) > 0; synctest.Wait() {
 		s.mu.Lock()
@@ -198,7 +199,7 @@ func (s *simulation) forwardGranted() {
 	}
 }
 
-// startWork gives the API's free workers the oldest requests of its own queue.
+// startWork assigns the oldest requests in the API's own queue to its free workers.
 func (s *simulation) startWork() {
 	for s.busy < s.workers && len(s.backlog) > 0 {
 		r := s.backlog[0]
@@ -228,7 +229,7 @@ func (s *simulation) respond(r *request) {
 	}
 
 	s.stopWork(r)
-	if r.left { // the proxy looks at the socket when the response begins
+	if r.left { // the proxy checks the client's socket when the response begins
 		r.release(Lost)
 		return
 	}
@@ -248,7 +249,7 @@ func (s *simulation) stopWork(r *request) {
 
 type event struct {
 	at     time.Duration
-	number int // orders the events of one moment
+	number int // breaks ties between simultaneous events
 	happen func()
 }
 

@@ -11,16 +11,16 @@ import (
 )
 
 func address(i int) netip.Addr {
-	return netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}) //nolint:gosec // each byte is meant to be cut out
+	return netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}) //nolint:gosec // the truncation is intended
 }
 
 // attempt is a request that has asked for a slot.
 type attempt struct {
 	cancel func()
-	result chan Slot // the zero Slot if it got none
+	result chan Slot // receives the zero Slot if the request was not granted one
 }
 
-// ask sends a request of this age, which waits if it has to.
+// ask requests a slot for a request of the given age. The request queues if it can't have one yet.
 func (s *Slots) ask(client int, age time.Duration) *attempt {
 	a := &attempt{result: make(chan Slot, 1)}
 	go func() {
@@ -46,7 +46,7 @@ type oneSlot struct {
 	waiting map[string]*attempt
 }
 
-// withOneSlot runs a test on the clock of synctest.
+// withOneSlot runs test with a new oneSlot on synctest's fake clock.
 func withOneSlot(t *testing.T, test func(*testing.T, *oneSlot)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -78,7 +78,7 @@ func (s *oneSlot) pass(outcome Outcome) string {
 	return "none"
 }
 
-// wantNext passes the slot on once for each name.
+// wantNext releases the slot once per name, and checks that the named requests get it in that order.
 func (s *oneSlot) wantNext(t *testing.T, want ...string) {
 	t.Helper()
 	var got []string
@@ -90,7 +90,7 @@ func (s *oneSlot) wantNext(t *testing.T, want ...string) {
 	}
 }
 
-func TestSlots_Share(t *testing.T) {
+func TestSlots_LimitsEachClientToItsShare(t *testing.T) {
 	for _, c := range []struct{ limit, clients, each, left int }{
 		{limit: 1, clients: 1, each: 1, left: 0}, // a small limit can be used completely
 		{limit: 4, clients: 1, each: 3, left: 1},
@@ -111,7 +111,7 @@ func TestSlots_Share(t *testing.T) {
 				t.Errorf("%d clients of %d slots: the first has %d, and %d are left; want %d and %d", c.clients, c.limit, each, left, c.each, c.left)
 			}
 			if _, ok := s.TryAcquire(address(1000)); ok != (c.left > 0) {
-				t.Errorf("%d clients of %d slots: a further client got a slot: %t, want %t", c.clients, c.limit, ok, !ok)
+				t.Errorf("%d clients sharing %d slots: a new client got a slot: %t, want %t", c.clients, c.limit, ok, !ok)
 			}
 		})
 	}
@@ -121,7 +121,7 @@ func TestSlots_ClientsTakeTurns(t *testing.T) {
 	withOneSlot(t, func(t *testing.T, s *oneSlot) {
 		s.send(1, 0, "greedy 2")
 		s.send(1, 0, "greedy 3")
-		s.send(1, time.Second, "greedy 1") // it has waited elsewhere, and so is the oldest
+		s.send(1, time.Second, "greedy 1") // it already waited elsewhere, so it's the oldest
 		s.send(2, 0, "modest")
 
 		s.wantNext(t, "greedy 1", "modest", "greedy 2", "greedy 3", "none")
@@ -131,8 +131,8 @@ func TestSlots_ClientsTakeTurns(t *testing.T) {
 	})
 }
 
-// A client that has used up its share waits, although slots are free, and others don't wait for it.
-func TestSlots_ShareOfWaitingClient(t *testing.T) {
+// A client that has used up its share waits even though slots are free, and doesn't hold up other clients.
+func TestSlots_ClientAtItsShareWaitsWithoutBlockingOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := New(8)
 		var own Slot
@@ -156,7 +156,7 @@ func TestSlots_ShareOfWaitingClient(t *testing.T) {
 	})
 }
 
-func TestSlots_CancelledRequestGetsNone(t *testing.T) {
+func TestSlots_CancelledRequestGetsNoSlot(t *testing.T) {
 	withOneSlot(t, func(t *testing.T, s *oneSlot) {
 		cancelled := s.ask(1, 0)
 		s.send(1, 0, "next")

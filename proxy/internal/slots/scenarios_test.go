@@ -10,18 +10,19 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// These scenes judge the rule only by what clients get. Times are in service times, unless they have a unit.
+// These scenarios evaluate the algorithm only by what clients receive. A time without a unit is a multiple of the API's
+// service time.
 
 var seed = flag.Uint64("seed", 1, "seed of the simulated scenes")
 
-// crowd is a scene in which clients send more requests than the API can serve.
+// crowd is a scenario in which clients send more requests than the API can serve.
 type crowd struct {
 	service   time.Duration
-	patience  float64
-	load      float64 // requests that arrive, divided by the API's capacity
+	patience  float64 // how long a client waits before it disconnects
+	load      float64 // arrival rate as a multiple of the API's capacity
 	addresses int
 
-	varied   bool // true if each request's patience is between a half and one and a half of that
+	varied   bool // whether each request's patience varies from 0.5 to 1.5 times the value above
 	retries  int
 	stops    bool
 	longTail bool
@@ -31,7 +32,7 @@ func (c crowd) String() string {
 	return fmt.Sprintf("service %v, patience %v, load %v, %d addresses", c.service, c.patience, c.load, c.addresses)
 }
 
-// run returns the simulation, and the time from which its responses count.
+// run runs the scenario. It returns the simulation and the time at which the warm-up ends.
 func (c crowd) run(t *testing.T, prompt bool) (s *simulation, from time.Duration) {
 	t.Helper()
 	s = &simulation{service: c.service, stops: c.stops, longTail: c.longTail, prompt: prompt}
@@ -60,7 +61,7 @@ func (c crowd) run(t *testing.T, prompt bool) (s *simulation, from time.Duration
 	return s, from
 }
 
-// wantDelivered checks which share of the API's capacity reaches clients.
+// wantDelivered checks that clients receive at least want percent of the API's capacity.
 func (c crowd) wantDelivered(t *testing.T, want float64) {
 	t.Helper()
 	s, from := c.run(t, false)
@@ -80,7 +81,7 @@ func (c crowd) wantDelivered(t *testing.T, want float64) {
 	}
 }
 
-// runGrid runs the cells of the grid that are chosen.
+// runGrid runs each combination of speed, load and address count that isChosen selects.
 func runGrid(t *testing.T, isChosen func(crowd) bool) {
 	t.Helper()
 	speeds := []crowd{{service: 2 * time.Millisecond, patience: 100}}
@@ -107,7 +108,7 @@ func runGrid(t *testing.T, isChosen func(crowd) bool) {
 	}
 }
 
-// isQuick chooses the cells that have few requests, and the one that needs the socket to be looked at.
+// isQuick selects the combinations with few requests, plus the one that depends on the proxy checking the client's socket.
 func isQuick(c crowd) bool {
 	isFastest := c.service == 2*time.Millisecond && c.addresses == 10_000
 	return c.load == 2 && (c.patience < 100 || isFastest)
@@ -115,12 +116,12 @@ func isQuick(c crowd) bool {
 
 func TestOverload_APIDeliversItsCapacity(t *testing.T) { runGrid(t, isQuick) }
 
-func TestOverload_APIDeliversItsCapacityInTheRestOfTheGrid(t *testing.T) {
+func TestOverload_APIDeliversItsCapacityInLongScenarios(t *testing.T) {
 	testkit.Long(t)
 	runGrid(t, func(c crowd) bool { return !isQuick(c) })
 }
 
-func TestOverload_APIDeliversItsCapacityToOtherCrowds(t *testing.T) {
+func TestOverload_APIDeliversItsCapacityWithOtherWorkloads(t *testing.T) {
 	for name, c := range map[string]struct {
 		crowd
 		want float64
@@ -138,10 +139,10 @@ func TestOverload_APIDeliversItsCapacityToOtherCrowds(t *testing.T) {
 	}
 }
 
-// troublemaker is the address of the client that loses its requests.
+// troublemaker is the address of the misbehaving client, whose requests are expected to fail.
 const troublemaker = 1_000_000
 
-// wantNoFailure checks that only the troublemaker's requests fail, from a time on.
+// wantNoFailure checks that only the troublemaker's requests fail after the given time.
 func (s *simulation) wantNoFailure(t *testing.T, from time.Duration) {
 	t.Helper()
 	sent, failed := 0, 0
@@ -160,7 +161,7 @@ func (s *simulation) wantNoFailure(t *testing.T, from time.Duration) {
 	}
 }
 
-// withWorkers runs a test with workers that share one address, and with workers that each have their own.
+// withWorkers runs test twice: once with all workers sharing an address, and once with an address for each.
 func withWorkers(t *testing.T, workers int, patience float64, test func(t *testing.T, start func(*simulation))) {
 	t.Helper()
 	for _, addresses := range []int{1, workers} {
@@ -174,7 +175,7 @@ func withWorkers(t *testing.T, workers int, patience float64, test func(t *testi
 	}
 }
 
-func TestOverload_SearchBoxFailsNoWorker(t *testing.T) {
+func TestOverload_ImpatientClientDoesNotMakeWorkersFail(t *testing.T) {
 	withWorkers(t, 20, 14, func(t *testing.T, startWorkers func(*simulation)) {
 		s := &simulation{workers: 99}
 		s.simulate(t, *seed, func() {
@@ -186,7 +187,7 @@ func TestOverload_SearchBoxFailsNoWorker(t *testing.T) {
 	})
 }
 
-func TestOverload_EndsAfterAPauseOfTheAPI(t *testing.T) {
+func TestOverload_RecoversAfterAPIPause(t *testing.T) {
 	withWorkers(t, 40, 30, func(t *testing.T, startWorkers func(*simulation)) {
 		s := &simulation{}
 		s.simulate(t, *seed, func() {
@@ -198,7 +199,7 @@ func TestOverload_EndsAfterAPauseOfTheAPI(t *testing.T) {
 	})
 }
 
-func TestOverload_FloodFailsNoQuietClient(t *testing.T) {
+func TestOverload_FloodDoesNotMakeQuietClientsFail(t *testing.T) {
 	const patience = 6
 	s := &simulation{}
 	s.simulate(t, *seed, func() {
@@ -210,7 +211,7 @@ func TestOverload_FloodFailsNoQuietClient(t *testing.T) {
 }
 
 func TestOverload_OneClientCannotReorderOthers(t *testing.T) {
-	// The troublemaker wastes slots with and without further requests waiting.
+	// The troublemaker wastes slots both with and without a backlog of queued requests.
 	for _, loops := range []int{1, 10} {
 		withWorkers(t, 8, 1000, func(t *testing.T, startWorkers func(*simulation)) {
 			s := &simulation{longTail: true, stops: true}
@@ -224,7 +225,7 @@ func TestOverload_OneClientCannotReorderOthers(t *testing.T) {
 
 			others := slices.DeleteFunc(s.granted, func(r *request) bool { return r.client == troublemaker })
 			if !slices.IsSortedFunc(others, func(a, b *request) int { return a.id - b.id }) {
-				t.Errorf("seed %d: only one client lost requests, and those of others didn't get their slots in order", *seed)
+				t.Errorf("seed %d: other clients got their slots out of order, although only one client lost requests", *seed)
 			}
 		})
 	}
@@ -240,6 +241,6 @@ func TestOverload_OrderIsTheSameAtAnySpeed(t *testing.T) {
 	}
 
 	if fast, slow := order(time.Second), order(1024*time.Second); !slices.Equal(fast, slow) {
-		t.Errorf("seed %d: with all times 1,024 times as long, the slots went to other requests, or in another order", *seed)
+		t.Errorf("seed %d: scaling all times by 1,024 changed which requests got slots, or their order", *seed)
 	}
 }
