@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/proxy"
 )
 
-// wantAdvice checks that a policy causes an error or a warning with the wanted text.
+// wantAdvice checks that the policy in text produces an error or warning that contains want.
 func wantAdvice(t *testing.T, settings configs.Settings, text, want string) {
 	t.Helper()
 	var got string
@@ -27,7 +27,7 @@ func wantAdvice(t *testing.T, settings configs.Settings, text, want string) {
 	}
 }
 
-func TestAdvice_KeepsARouteProtected(t *testing.T) {
+func TestAdvice_FollowingItKeepsTheRouteProtected(t *testing.T) {
 	t.Parallel()
 	api := startNamed(t, "api")
 	g := startGateway(t, api)
@@ -35,7 +35,7 @@ func TestAdvice_KeepsARouteProtected(t *testing.T) {
 	for _, c := range []struct{ mistake, advice, followed, want string }{
 		{"OPTIONS /a/*: {auth: off}, /: {auth: required}", "CORS preflights need no route", "/: {auth: required}", "401"},
 		{"/a: {auth: deny, cost: 5, upstream: API}", "if the route stays closed, remove its cost", "/a: {auth: deny, upstream: API}", "403"},
-		{ // The route lacks only an upstream, so it doesn't stay closed, and it keeps its list.
+		{ // The route is only missing an upstream, so it doesn't stay closed and keeps its IP list.
 			"/a: {auth: off, allowed_ips: 192.0.2.1}", "if the route stays closed, remove the list",
 			"/a: {auth: off, allowed_ips: 192.0.2.1, upstream: API}", "403",
 		},
@@ -52,7 +52,7 @@ func TestAdvice_KeepsARouteProtected(t *testing.T) {
 	}
 }
 
-func TestAdvice_ForAPreflightRouteStillForwardsPreflights(t *testing.T) {
+func TestAdvice_PreflightIsForwardedWithoutItsOwnRoute(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startNamed(t, "api"))
 	g.setPolicy("routes: {/: {auth: required}}")
@@ -63,7 +63,7 @@ func TestAdvice_ForAPreflightRouteStillForwardsPreflights(t *testing.T) {
 	}
 }
 
-func TestAdvice_ForAnEmptyTokenNeedsNoServiceRoleKey(t *testing.T) {
+func TestAdvice_EmptyTokenMessageAsksForAnyProjectCredential(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startNamed(t, "api"))
 	g.setPolicy("routes: {/: {auth: required}}")
@@ -74,14 +74,14 @@ func TestAdvice_ForAnEmptyTokenNeedsNoServiceRoleKey(t *testing.T) {
 	g.get("/a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon})).want(t, "a public key", "api /a")
 }
 
-func TestAdvice_ToAddARouteKeepsTheCost(t *testing.T) {
+func TestAdvice_SuggestedRouteKeepsTheCost(t *testing.T) {
 	t.Parallel()
 	const root = "routes: {/: {auth: required, api_ignores_method_field: true}, /a: {auth: required, cost: 5, api_ignores_method_field: true}, "
 	settings := configs.Settings{ProxyAuth: configs.ProxyAuthOptional, Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}
 
 	for pattern, added := range map[string]string{
-		"GET /*: {auth: off}":          "GET /a/*: {auth: required, cost: 5}",     // it exposes /a.json
-		"GET /*: {auth: service_role}": "GET /a/*: {auth: service_role, cost: 5}", // /a overrides it
+		"GET /*: {auth: off}":          "GET /a/*: {auth: required, cost: 5}",     // the pattern exposes /a.json
+		"GET /*: {auth: service_role}": "GET /a/*: {auth: service_role, cost: 5}", // /a overrides the pattern
 	} {
 		wantAdvice(t, settings, root+pattern+"}", "doesn't inherit this one's billing fields or limits, so repeat them")
 

@@ -17,12 +17,12 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// strictGateway is a gateway whose audit log is strict and gated.
+// strictGateway is a gateway with a strict audit log whose writes block until the test calls log.Open.
 type strictGateway struct {
 	*gateway
 	log       *testkit.GatedLog
 	project   uuid.UUID
-	key       string // the header line with a service-role key
+	key       string // Authorization header line with a service-role key
 	forwarded atomic.Int64
 }
 
@@ -31,7 +31,7 @@ func startStrictGateway(t *testing.T) *strictGateway {
 	g.gateway = startGateway(t, startUpstream(t, func(http.ResponseWriter, *http.Request) { g.forwarded.Add(1) }))
 	g.key = "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: g.project, KeyID: "k"})
 
-	// Put another app in front of the same proxy.
+	// Serve the same proxy from a second app that uses the strict log.
 	g.audit = middleware.NewAudit(g.log, middleware.AuditConfig{Strict: true, Logger: slog.New(slog.DiscardHandler)})
 	app := middleware.NewApp(middleware.Observer{Audit: g.audit}, g.proxy.Handle)
 	listener := listen(t)
@@ -39,7 +39,7 @@ func startStrictGateway(t *testing.T) *strictGateway {
 
 	t.Cleanup(func() { _ = g.audit.Close(context.Background()) })
 	testkit.ServeApp(t, app, listener)
-	t.Cleanup(g.log.Open) // the shutdown waits for the requests that the log holds up
+	t.Cleanup(g.log.Open) // shutdown waits for requests that are blocked on the log
 	return g
 }
 
@@ -47,28 +47,28 @@ func (g *strictGateway) expectContinue() string {
 	return requestText("POST /orders", g.key, "Expect: 100-continue", "Content-Length: 4")
 }
 
-func TestStrictAudit_StuckLogRefusesCustomersBeforeTheirBody(t *testing.T) {
+func TestStrictAudit_StuckLogRefusesCustomersBeforeReadingBody(t *testing.T) {
 	t.Parallel()
 	g := startStrictGateway(t)
 
 	c := g.connect()
 	c.write(g.expectContinue())
 	if head := readHead(c.r); !strings.HasPrefix(head, "HTTP/1.1 503") {
-		t.Errorf("a customer who expects 100 Continue got %q, want 503", head)
+		t.Errorf("request with Expect: 100-continue: got %q, want 503", head)
 	}
 	if p := g.get("/", g.key).problem(); p.Code != "audit_unavailable" || p.Outcome != "not_applied" || g.forwarded.Load() > 0 {
-		t.Errorf("a customer got %+v, and the API %d requests; want audit_unavailable and not_applied, and none", p, g.forwarded.Load())
+		t.Errorf("authenticated request: got %+v with %d requests forwarded, want audit_unavailable, not_applied and none forwarded", p, g.forwarded.Load())
 	}
 	if !g.get("/", g.key).Close {
-		t.Error("a refusal kept its connection, so a retry can't reach another gateway")
+		t.Error("the connection stayed open after a refusal, so a retry can't reach another gateway")
 	}
-	g.get("/").want(t, "a stranger", "")
+	g.get("/").want(t, "an unauthenticated client", "")
 
 	g.log.Open()
-	testkit.Eventually(t, "all refusals have a line", func() bool { return g.log.Count(`"code":"audit_unavailable"`) == 3 })
+	testkit.Eventually(t, "all refusals are logged", func() bool { return g.log.Count(`"code":"audit_unavailable"`) == 3 })
 }
 
-func TestStrictAudit_ChecksAgainAfterALongWait(t *testing.T) {
+func TestStrictAudit_RechecksAccessAfterALongWait(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		meanwhile func(*strictGateway)
@@ -84,13 +84,13 @@ func TestStrictAudit_ChecksAgainAfterALongWait(t *testing.T) {
 
 		receive(t, g.log.Blocked(), "the first line")
 		c.meanwhile(g)
-		time.Sleep(100 * time.Millisecond) // makes it a long wait
+		time.Sleep(100 * time.Millisecond) // long enough to trigger the recheck
 		g.log.Open()
 		waiter.read(http.MethodGet).want(t, name, c.want)
 	}
 }
 
-func TestStrictAudit_ContinuedRequestHasTwoLines(t *testing.T) {
+func TestStrictAudit_ExpectContinueRequestIsLoggedTwice(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ body, status string }{"with its body": {"body", "200"}, "without": {"", "400"}} {
 		g := startStrictGateway(t)
@@ -111,11 +111,11 @@ func TestStrictAudit_ContinuedRequestHasTwoLines(t *testing.T) {
 		}
 
 		id, _, _ := strings.Cut(g.log.String(), ",")
-		testkit.Eventually(t, name+", the usual line follows", func() bool {
+		testkit.Eventually(t, name+", the regular audit line follows", func() bool {
 			return g.log.Count(id, `"operation":"forward"`, `"path":"/orders"`, `"status":`+c.status) == 1
 		})
 		if got := g.log.Count(`"begins"`); got != 1 {
-			t.Errorf("%s: %d first lines, want 1", name, got)
+			t.Errorf("%s: got %d lines with a begins field, want 1", name, got)
 		}
 	}
 }

@@ -13,9 +13,8 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// BenchmarkForward compares a GET of 1 KiB through the gateway with the same GET sent to the
-// upstream directly. Client, gateway and upstream share this process, so the difference in CPU time
-// is what the gateway needs.
+// BenchmarkForward compares a 1 KiB GET through the gateway with the same GET sent directly to the upstream. The
+// client, gateway and upstream share this process, so the difference in CPU time is the gateway's overhead.
 func BenchmarkForward(b *testing.B) {
 	body := bytes.Repeat([]byte("x"), 1<<10)
 	listener := listen(b)
@@ -39,7 +38,7 @@ func benchmarkGET(b *testing.B, url string) {
 		all.Go(func() {
 			for range requests {
 				if status, _, err := client.Get(nil, url+"/a?b=c"); err != nil || status != http.StatusOK {
-					b.Errorf("status %d, %v", status, err)
+					b.Errorf("GET: got status %d and error %v, want 200", status, err)
 				}
 			}
 		})

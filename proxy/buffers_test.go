@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/internal/transport/upstream"
 )
 
-// chunkedBody is an exchange that reads a chunked body from a pipe, as a download does. So each write of the API is
-// followed by a pause.
+// chunkedBody is an exchange that reads a chunked body the way a download does. It reads from a pipe, so it sees a
+// pause after each write by the API.
 type chunkedBody struct {
 	*exchange
 	api net.Conn
@@ -44,7 +44,7 @@ func readChunkedBody() *chunkedBody {
 	return b
 }
 
-// send returns when the exchange has dealt with the text.
+// send writes text as the API and waits until the exchange has processed it.
 func (b *chunkedBody) send(text string) {
 	_, _ = io.WriteString(b.api, text)
 	synctest.Wait()
@@ -57,7 +57,7 @@ func (b *chunkedBody) end() {
 
 func chunkOf(size int) string { return fmt.Sprintf("%x\r\n%s\r\n", size, strings.Repeat("x", size)) }
 
-func TestChunkedBody_MayPauseOrBreakOffAnywhere(t *testing.T) {
+func TestChunkedBody_HandlesPauseOrTruncationAtAnyByte(t *testing.T) {
 	const trailers = "Sum: 1\r\n\r\n"
 	large := strings.Repeat("0123456789abcdef", idleReaderSize/16+1)
 	chunks := fmt.Sprintf("2\r\nab\r\n%x;name=value\r\n%s\r\n1\r\nc\r\n0\r\n", len(large), large)
@@ -71,7 +71,7 @@ func TestChunkedBody_MayPauseOrBreakOffAnywhere(t *testing.T) {
 			b.send(whole[at:])
 			b.end()
 			if b.data != "ab"+large+"c" || b.trailers != trailers || !errors.Is(b.err, io.EOF) {
-				t.Fatalf("a pause after byte %d gave %q, %v and the trailers %q, want all of it unchanged", at, b.data, b.err, b.trailers)
+				t.Fatalf("pause after byte %d: got body %q, error %v and trailers %q, want the body and trailers unchanged", at, b.data, b.err, b.trailers)
 			}
 		}
 
@@ -80,13 +80,13 @@ func TestChunkedBody_MayPauseOrBreakOffAnywhere(t *testing.T) {
 			b.send(whole[:at])
 			b.end()
 			if b.body.isComplete || !errors.Is(b.err, io.ErrUnexpectedEOF) {
-				t.Fatalf("an end after byte %d gave %v (complete: %t), want an unexpected end", at, b.err, b.body.isComplete)
+				t.Fatalf("truncation after byte %d: got error %v (complete: %t), want io.ErrUnexpectedEOF", at, b.err, b.body.isComplete)
 			}
 		}
 	})
 }
 
-func TestChunkedBody_KeepsItsBufferOnlyWhileLargePartsArrive(t *testing.T) {
+func TestChunkedBody_KeepsBufferOnlyWhileLargeChunksArrive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := readChunkedBody()
 		defer b.end()
@@ -107,7 +107,7 @@ func TestChunkedBody_KeepsItsBufferOnlyWhileLargePartsArrive(t *testing.T) {
 			time.Sleep(step.pause)
 			synctest.Wait()
 			if got := b.buffers != nil; got != step.want || b.err != nil {
-				t.Errorf("%v after a part of %d bytes, it has its buffer: %t (error: %v), want %t", step.pause, step.size, got, b.err, step.want)
+				t.Errorf("%v after a %d-byte chunk: got buffer held = %t (error: %v), want %t", step.pause, step.size, got, b.err, step.want)
 			}
 		}
 	})

@@ -17,7 +17,7 @@ const (
 	jsonType   = "Content-Type: application/json\r\n"
 )
 
-// startCompressing starts a gateway with compress, whose upstream sends this response and then closes the connection.
+// startCompressing starts a gateway with compression on. Its upstream sends response and then closes the connection.
 func startCompressing(t *testing.T, response string) *gateway {
 	g := startGateway(t, startRawUpstream(t, func(conn net.Conn) {
 		readHead(bufio.NewReader(conn))
@@ -31,7 +31,7 @@ func sized(status int, headers, body string) string {
 	return fmt.Sprintf("HTTP/1.1 %d X\r\n%sContent-Length: %d\r\n\r\n%s", status, headers, len(body), body)
 }
 
-// decoded returns a response's body without its Content-Encoding.
+// decoded returns the response body, decompressed if it is gzipped.
 func (r response) decoded() (string, error) {
 	if r.Header.Get("Content-Encoding") != "gzip" {
 		return r.body, r.err
@@ -45,7 +45,7 @@ func (r response) decoded() (string, error) {
 	return string(body), cmp.Or(r.err, err)
 }
 
-func TestCompress_ChoosesByTheResponse(t *testing.T) {
+func TestCompress_DependsOnTheResponse(t *testing.T) {
 	t.Parallel()
 	page := strings.Repeat("x", 1024)
 	large := strings.Repeat(page, 300)
@@ -57,21 +57,21 @@ func TestCompress_ChoosesByTheResponse(t *testing.T) {
 		response, body string
 		isCompressed   bool
 	}{
-		"JSON of 1 KiB":    {sized(200, jsonType, page), page, true},
-		"a large error":    {sized(500, "Content-Type: Application/Problem+JSON; charset=utf-8\r\n", large), large, true},
-		"chunks":           {chunked("Content-Type: text/csv\r\n"), "x", true},
-		"until the close":  {"HTTP/1.1 200 OK\r\nContent-Type: application/xml\r\n\r\nx", "x", true},
-		"nothing in parts": {"HTTP/1.1 200 OK\r\n" + jsonType + "\r\n", "", true},
-		"a weak ETag":      {sized(200, jsonType+"ETag: W/\"1\"\r\n", page), page, true},
+		"JSON of 1 KiB":         {sized(200, jsonType, page), page, true},
+		"a large error":         {sized(500, "Content-Type: Application/Problem+JSON; charset=utf-8\r\n", large), large, true},
+		"chunks":                {chunked("Content-Type: text/csv\r\n"), "x", true},
+		"ended by a close":      {"HTTP/1.1 200 OK\r\nContent-Type: application/xml\r\n\r\nx", "x", true},
+		"empty, with no length": {"HTTP/1.1 200 OK\r\n" + jsonType + "\r\n", "", true},
+		"a weak ETag":           {sized(200, jsonType+"ETag: W/\"1\"\r\n", page), page, true},
 
-		"a byte less":      {sized(200, jsonType, page[1:]), page[1:], false},
+		"just under 1 KiB": {sized(200, jsonType, page[1:]), page[1:], false},
 		"an image":         {sized(200, "Content-Type: image/png\r\n", page), page, false},
 		"no type":          {sized(200, "", page), page, false},
 		"an event stream":  {chunked("Content-Type: text/event-stream\r\n"), "x", false},
 		"a range":          {sized(206, jsonType, page), page, false},
 		"an encoded body":  {sized(200, jsonType+"Content-Encoding: br\r\n", page), page, false},
 		"a digest":         {sized(200, jsonType+"Content-Digest: sha-256=:x:\r\n", page), page, false},
-		"a digest to come": {chunked(jsonType + "Trailer: X-Rows, Repr-Digest\r\n"), "x", false},
+		"a digest trailer": {chunked(jsonType + "Trailer: X-Rows, Repr-Digest\r\n"), "x", false},
 		"no-transform":     {sized(200, jsonType+"Cache-Control: public, No-Transform\r\n", page), page, false},
 		"a strong ETag":    {sized(200, jsonType+"ETag: \"1\"\r\n", page), page, false},
 	} {
@@ -88,7 +88,7 @@ func TestCompress_ChoosesByTheResponse(t *testing.T) {
 	}
 }
 
-func TestCompress_ChoosesByTheRequestAndAlwaysVaries(t *testing.T) {
+func TestCompress_DependsOnTheRequestAndAlwaysSetsVary(t *testing.T) {
 	t.Parallel()
 	g := startCompressing(t, sized(200, jsonType+"Vary: Origin\r\nAccept-Ranges: bytes\r\n", strings.Repeat("x", 1024)))
 	accepting := func(codings string) string { return requestText("GET /", "Accept-Encoding: "+codings) }
@@ -122,11 +122,11 @@ func TestCompress_NotModifiedKeepsItsVary(t *testing.T) {
 	t.Parallel()
 	g := startCompressing(t, "HTTP/1.1 304 Not Modified\r\nVary: Origin\r\n\r\n")
 	if got := g.get("/", acceptGzip).Header; got.Get("Vary") != "Origin, Accept-Encoding" || got.Get("Content-Encoding") != "" {
-		t.Errorf("a 304 has the headers %v; want Accept-Encoding in Vary, and no Content-Encoding", got)
+		t.Errorf("304 response: got headers %v, want Accept-Encoding in Vary and no Content-Encoding", got)
 	}
 }
 
-func TestCompress_ObeysNoTransformBesideAFixedCacheControl(t *testing.T) {
+func TestCompress_ObeysNoTransformWhenPolicySetsCacheControl(t *testing.T) {
 	t.Parallel()
 	for fromAPI, fixed := range map[string]string{"no-transform": "max-age=60", "max-age=60": "no-transform"} {
 		g := startCompressing(t, sized(200, jsonType+"Cache-Control: "+fromAPI+"\r\n", strings.Repeat("x", 1024)))
@@ -137,7 +137,7 @@ func TestCompress_ObeysNoTransformBesideAFixedCacheControl(t *testing.T) {
 	}
 }
 
-func TestCompress_SendsEachPartAtOnce(t *testing.T) {
+func TestCompress_FlushesEachPartImmediately(t *testing.T) {
 	t.Parallel()
 	const part = "{\"token\": 1}\n"
 	for _, length := range []string{"", "100000"} {
@@ -164,22 +164,22 @@ func TestCompress_SendsEachPartAtOnce(t *testing.T) {
 		}
 
 		if got, err := bufio.NewReader(unpacked).ReadString('\n'); got != part {
-			t.Errorf("with Content-Length %q, the client has %q, %v while the API pauses; want %q", length, got, err, part)
+			t.Errorf("with Content-Length %q: got %q and error %v while the API pauses, want %q", length, got, err, part)
 		}
 	}
 }
 
-func TestCompress_BodyThatBreaksOffDoesNotLookComplete(t *testing.T) {
+func TestCompress_TruncatedBodyDoesNotLookComplete(t *testing.T) {
 	t.Parallel()
 	for _, framing := range []string{"Content-Length: 2000\r\n\r\nabc", "Transfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n"} {
 		got := startCompressing(t, "HTTP/1.1 200 OK\r\n"+jsonType+framing).get("/", acceptGzip)
 		if got.err == nil {
-			t.Errorf("%q broke off, but the client's chunks ended normally", framing)
+			t.Errorf("%q was truncated, but the client's chunked body ended normally", framing)
 		}
 
 		got.err = nil
 		if _, err := got.decoded(); err == nil {
-			t.Errorf("%q broke off, but the client got a complete gzip file", framing)
+			t.Errorf("%q was truncated, but the client got a complete gzip file", framing)
 		}
 	}
 }
@@ -188,21 +188,21 @@ func TestCompress_DropsAnUnannouncedDigest(t *testing.T) {
 	t.Parallel()
 	g := startCompressing(t, "HTTP/1.1 200 OK\r\n"+jsonType+"Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\nContent-Digest: a\r\nX-Rows: 5\r\n\r\n")
 	if got := g.get("/", acceptGzip).Trailer; len(got) != 1 || got.Get("X-Rows") != "5" {
-		t.Errorf("a compressed body has the trailers %v; want only X-Rows, because the digest is that of other bytes", got)
+		t.Errorf("compressed body: got trailers %v, want only X-Rows because the digest covers the uncompressed bytes", got)
 	}
 }
 
-func TestCompress_CostAndBytesAreThoseOfTheUncompressedBody(t *testing.T) {
+func TestCompress_CostAndByteCountUseUncompressedBody(t *testing.T) {
 	t.Parallel()
 	g := startPricedGateway(t)
 	g.setPolicy(pricedRoute + "compress: true")
 	body := strings.Repeat(" ", 1<<20) + usageOf(7)
 
 	c := g.call(acceptGzip)
-	go io.WriteString(c.api, sized(200, jsonType, body)) //nolint:errcheck // the body would be missing
+	go io.WriteString(c.api, sized(200, jsonType, body)) //nolint:errcheck // a failure would show up as a missing body
 	got := c.customer.read(http.MethodPost)
 	if decoded, err := got.decoded(); decoded != body || len(got.body) > len(body)/10 {
-		t.Errorf("the client got %d bytes, which unpack to %d, %v; want the API's %d in far fewer", len(got.body), len(decoded), err, len(body))
+		t.Errorf("the client got %d bytes that decompress to %d (error: %v), want the API's %d bytes compressed at least tenfold", len(got.body), len(decoded), err, len(body))
 	}
 
 	c.wantEvents("a compressed body", "forward 200: 0", "stream 200 by api: 7")

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestCORS_GatewayDecides(t *testing.T) {
+func TestCORS_GatewayAppliesRoutePolicy(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Access-Control-Allow-Origin", "the API's")
@@ -23,15 +23,15 @@ func TestCORS_GatewayDecides(t *testing.T) {
   /own: {auth: off, cors: none}`)
 
 	const (
-		ours, theirs = "https://a.example", "https://b.example"
-		ofPreflight  = "Origin, Access-Control-Request-Method, Access-Control-Request-Headers"
+		ours, theirs  = "https://a.example", "https://b.example"
+		preflightVary = "Origin, Access-Control-Request-Method, Access-Control-Request-Headers"
 	)
 	for _, c := range []struct {
 		name            string
 		request, origin string
 		status          int
 		allowed, vary   string
-		exposed         string // some of the names; empty if there are none
+		exposed         string // a subset of the exposed header names; empty if none are exposed
 	}{
 		{
 			name:    "listed origin",
@@ -88,12 +88,12 @@ func TestCORS_GatewayDecides(t *testing.T) {
 		{
 			name:    "preflight for a denied route",
 			request: "OPTIONS /closed", origin: ours,
-			status: 204, allowed: ours, vary: ofPreflight,
+			status: 204, allowed: ours, vary: preflightVary,
 		},
 		{
 			name:    "preflight for an ambiguous path",
 			request: "OPTIONS /Closed?_method=PUT", origin: ours,
-			status: 204, allowed: ours, vary: ofPreflight,
+			status: 204, allowed: ours, vary: preflightVary,
 		},
 		{
 			name:    "preflight from an unlisted origin",
@@ -103,7 +103,7 @@ func TestCORS_GatewayDecides(t *testing.T) {
 		{
 			name:    "preflight from the null origin",
 			request: "OPTIONS /public", origin: "null",
-			status: 204, allowed: "*", vary: ofPreflight,
+			status: 204, allowed: "*", vary: preflightVary,
 		},
 		{
 			name:    "preflight left to the API",
@@ -137,15 +137,15 @@ func TestCORS_GatewayDecides(t *testing.T) {
 				}
 			}
 
-			answer := get("Allow-Methods") + " " + get("Allow-Headers") + " " + get("Max-Age") + r.Header.Get("RateLimit")
-			if c.status == http.StatusNoContent && answer != "PUT x-a 600" {
-				t.Errorf("%s is answered with %q, want what it asked for, for 600 seconds, and no count", c.request, answer)
+			preflightHeaders := get("Allow-Methods") + " " + get("Allow-Headers") + " " + get("Max-Age") + r.Header.Get("RateLimit")
+			if c.status == http.StatusNoContent && preflightHeaders != "PUT x-a 600" {
+				t.Errorf("%s: got preflight headers %q, want the requested method and header, a max age of 600 and no RateLimit", c.request, preflightHeaders)
 			}
 		})
 	}
 }
 
-func TestCORS_RequestWithAFenceIsNoPreflight(t *testing.T) {
+func TestCORS_FencedRequestIsNotAPreflight(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startNamed(t, "api"))
 	g.setPolicy(`routes: {/: {auth: service_role, cors: {origins: "*"}}, /closed: {auth: deny}}`)

@@ -34,7 +34,7 @@ import (
 
 const (
 	testTimeout  = 30 * time.Second // generous: it only matters when a test fails
-	shortTimeout = time.Second      // for tests that wait until a timeout has passed
+	shortTimeout = time.Second      // for tests that wait for a timeout to expire
 )
 
 var secret = bytes.Repeat([]byte("s"), auth.MinSecretBytes)
@@ -46,13 +46,13 @@ type gateway struct {
 	app   *fiber.App
 	proxy *proxy.Proxy
 	store *stubStore
-	audit *middleware.Audit // nil unless the settings have AuditForwarded
+	audit *middleware.Audit // nil unless AuditForwarded is set
 
 	verifier *auth.Verifier
 	issuers  *auth.Issuers
-	ahead    *atomic.Int64 // how far the clock for credentials is ahead, in nanoseconds
+	ahead    *atomic.Int64 // how far the credential clock runs ahead of real time, in nanoseconds
 
-	policy atomic.Pointer[policy.Policy] // the current one
+	policy atomic.Pointer[policy.Policy] // the current policy
 }
 
 func startGateway(t testing.TB, upstream string, options ...func(*configs.Settings)) *gateway {
@@ -124,7 +124,7 @@ func listen(t testing.TB) *clientconn.Listener {
 	return clientconn.Limit(listener, 10_000)
 }
 
-// stubStore makes every decision with decide, and records the commands.
+// stubStore is a store that records each command and returns the result of decide.
 type stubStore struct {
 	decide   func() (store.Decision, error)
 	commands []lockcore.Command
@@ -174,7 +174,7 @@ func startRawUpstream(t testing.TB, serve func(net.Conn)) string {
 				return
 			}
 			go func() {
-				defer conn.Close() //nolint:errcheck // the client sees it
+				defer conn.Close() //nolint:errcheck // a failure would show up at the client
 				serve(conn)
 			}()
 		}
@@ -204,7 +204,7 @@ func startRecorder(t testing.TB) (upstream string, heads chan string) {
 	}), heads
 }
 
-// readHead reads up to the empty line that ends the headers.
+// readHead reads a request or response head, up to and including the blank line that ends it.
 func readHead(r *bufio.Reader) string {
 	var head strings.Builder
 	for {
@@ -216,7 +216,7 @@ func readHead(r *bufio.Reader) string {
 	}
 }
 
-// parseHead returns the request line, and the values of each header by its name in lower case.
+// parseHead returns the first line of a head and its header values, keyed by lowercase name.
 func parseHead(head string) (line string, headers map[string][]string) {
 	lines := strings.Split(head, "\r\n")
 	headers = map[string][]string{}
@@ -254,7 +254,7 @@ func newClient(t testing.TB, conn net.Conn) *client {
 	return &client{conn, t, bufio.NewReader(conn)}
 }
 
-// write sends text as it is.
+// write sends text verbatim.
 func (c *client) write(text string) {
 	c.t.Helper()
 	if _, err := io.WriteString(c, text); err != nil {
@@ -266,10 +266,10 @@ func (c *client) write(text string) {
 type response struct {
 	*http.Response
 	body string
-	err  error // from reading the body
+	err  error // error from reading the body
 }
 
-// problem returns the error in the body, or the zero Problem.
+// problem decodes the body as an error response. It returns the zero Problem if the body isn't one.
 func (r response) problem() (p middleware.Problem) {
 	_ = json.Unmarshal([]byte(r.body), &p)
 	return p
@@ -285,12 +285,12 @@ func (c *client) read(method string) response {
 	if r.StatusCode == http.StatusContinue {
 		return c.read(method)
 	}
-	defer r.Body.Close() //nolint:errcheck // read to its end
+	defer r.Body.Close() //nolint:errcheck // the body is read in full
 	body, err := io.ReadAll(r.Body)
 	return response{r, string(body), err}
 }
 
-// do sends a request as it is and reads the response.
+// do sends a raw request and reads the response.
 func (c *client) do(request string) response {
 	c.t.Helper()
 	c.write(request)
@@ -298,11 +298,11 @@ func (c *client) do(request string) response {
 	return c.read(method)
 }
 
-// do sends a request on a connection of its own.
+// do sends a raw request on a new connection and reads the response.
 func (g *gateway) do(request string) response {
 	g.t.Helper()
 	c := g.connect()
-	defer c.Close() //nolint:errcheck // has responded
+	defer c.Close() //nolint:errcheck // the response has been read
 	return c.do(request)
 }
 
@@ -326,5 +326,5 @@ func receive[T any](t testing.TB, from <-chan T, what string) T {
 
 // flush sends what a handler has written so far.
 func flush(w http.ResponseWriter) {
-	_ = http.NewResponseController(w).Flush() // the client sees whether it worked
+	_ = http.NewResponseController(w).Flush() // a failure would show up at the client
 }

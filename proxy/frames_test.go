@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/transport/upstream"
 )
 
-// newFrame returns a binary frame with this many bytes.
+// newFrame returns a binary WebSocket frame with a payload of length bytes.
 func newFrame(length uint32) []byte {
 	header := []byte{0x82, 127}
 	switch {
@@ -23,7 +23,7 @@ func newFrame(length uint32) []byte {
 	default:
 		header[1] = uint8(length)
 	}
-	return append(header, bytes.Repeat([]byte{0x81}, int(length))...) // looks like headers
+	return append(header, bytes.Repeat([]byte{0x81}, int(length))...) // payload bytes that look like frame headers
 }
 
 func TestFrameReader_FindsEveryBoundary(t *testing.T) {
@@ -33,10 +33,10 @@ func TestFrameReader_FindsEveryBoundary(t *testing.T) {
 			for frame := newFrame(length); len(frame) > 0; {
 				n := min(part, len(frame))
 				if got := f.advance(frame[:n]); got != n {
-					t.Fatalf("a frame of %d in parts of %d: went on by %d", length, part, got)
+					t.Fatalf("%d-byte frame in %d-byte parts: advance returned %d, want %d", length, part, got, n)
 				}
 				if frame = frame[n:]; f.atBoundary() != (len(frame) == 0) {
-					t.Fatalf("a frame of %d in parts of %d: atBoundary is %v with %d bytes left", length, part, f.atBoundary(), len(frame))
+					t.Fatalf("%d-byte frame in %d-byte parts: atBoundary is %v with %d bytes left, want true only at 0", length, part, f.atBoundary(), len(frame))
 				}
 			}
 		}
@@ -54,7 +54,7 @@ func (*recorder) Read([]byte) (int, error)         { return 0, io.EOF }
 func (*recorder) Close() error                     { return nil }
 func (*recorder) SetWriteDeadline(time.Time) error { return nil }
 
-// The gateway closes the WebSocket after each byte in turn.
+// The test tries closing the WebSocket at every byte offset.
 func TestWebSocket_CloseFrameComesBetweenFrames(t *testing.T) {
 	frames := [][]byte{newFrame(3), newFrame(0), newFrame(130), newFrame(1)}
 	sent := bytes.Join(frames, nil)
@@ -64,7 +64,7 @@ func TestWebSocket_CloseFrameComesBetweenFrames(t *testing.T) {
 			w := &webSocket{x: &exchange{clientConn: &client, conn: &upstream.Conn{Abort: func() {}}}}
 			write := func(b []byte) {
 				if n, err := w.writeToClient(b); n != len(b) && err == nil {
-					t.Errorf("wrote %d of %d bytes", n, len(b))
+					t.Errorf("writeToClient wrote %d of %d bytes without returning an error", n, len(b))
 				}
 			}
 			write(sent[:cut])

@@ -18,15 +18,13 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// FuzzResponses looks for a response that reaches the wrong client. Two clients send requests, one
-// after the other or both at once, and the upstream responds with whatever the fuzzer makes up. Each
-// client may get its own response, as net/http understands it, or an error. The next requests must
-// succeed.
+// FuzzResponses looks for a response that reaches the wrong client. Two clients send requests, either in sequence or
+// concurrently, and the upstream responds with whatever the fuzzer generates. Each client must get either its own
+// response, as net/http parses it, or an error. Subsequent requests must succeed.
 //
-// HTTP has one weakness that no proxy can make up for: bytes that an upstream sends after a response,
-// at the very moment when the next request leaves, look like the response to that. So the clients
-// wait until the upstream has sent everything, except when the gateway must not use the connection
-// again; see mayBeFollowed.
+// HTTP has one weakness that no proxy can fix: if an upstream sends extra bytes after a response just as the next
+// request goes out, they look like the response to that request. So the clients wait until the upstream has sent
+// everything, except when the gateway must not reuse the connection; see forbidsReuse.
 func FuzzResponses(f *testing.F) {
 	for _, response := range []string{
 		cleanResponse,
@@ -50,9 +48,9 @@ func FuzzResponses(f *testing.F) {
 			f.Add(request%2 == 0, byte(request), []byte(response), byte(0), []byte(cleanResponse))
 		}
 	}
-	u := &madeUpUpstream{}
+	u := &scriptedUpstream{}
 	g := startGateway(f, startRawUpstream(f, u.serve))
-	f.Fuzz(func(t *testing.T, atOnce bool, firstRequest byte, first []byte, secondRequest byte, second []byte) {
+	f.Fuzz(func(t *testing.T, concurrent bool, firstRequest byte, first []byte, secondRequest byte, second []byte) {
 		if len(first)+len(second) > 4<<10 {
 			t.Skip("too long")
 		}
@@ -62,7 +60,7 @@ func FuzzResponses(f *testing.F) {
 		a := u.newScript(int(firstRequest), first)
 		b := u.newScript(int(secondRequest), second)
 		clean := [2]*script{u.newScript(0, []byte(cleanResponse)), u.newScript(2, []byte(cleanResponse))}
-		if atOnce {
+		if concurrent {
 			run(clients, [2]*script{a, b})
 			run(clients, clean)
 		} else {
@@ -76,23 +74,23 @@ func FuzzResponses(f *testing.F) {
 		}
 		for _, s := range clean {
 			if s.err != nil || s.StatusCode != http.StatusOK || s.body != s.marker {
-				t.Errorf("the next request, %.4s, failed: %v, %q", s.request, s.err, s.body)
+				t.Errorf("follow-up %.4s request: got error %v and body %q, want 200 with its own marker", s.request, s.err, s.body)
 			}
 		}
 	})
 }
 
-// A script is made of text and these. A $ stands for the request's marker, which has 12 bytes.
+// A script consists of text and these control bytes. A $ stands for the request's 12-byte marker.
 const (
-	pause      = 0x80 // what follows is sent a little later
+	pause      = 0x80 // send the rest after a short delay
 	closeConn  = 0x81
 	resetConn  = 0x82
-	firstToken = 0x83 // this and the following bytes stand for tokens
+	firstToken = 0x83 // bytes from here up select an entry in tokens
 )
 
 const cleanResponse = "HTTP/1.1 200 OK\r\nContent-Length: 12\r\n\r\n$"
 
-// tokens help the fuzzer to make up something that is almost HTTP.
+// tokens help the fuzzer generate responses that are almost valid HTTP.
 var tokens = []string{
 	"HTTP/1.1 200 OK\r\n", "HTTP/1.0 200 OK\r\n", "HTTP/1.1 204 No Content\r\n", "HTTP/1.1 304 Not Modified\r\n", "HTTP/1.1 205 Reset Content\r\n",
 	"HTTP/1.1 100 Continue\r\n\r\n", "HTTP/1.1 103 Early Hints\r\n\r\n", "HTTP/1.1 101 Switching Protocols\r\n",
@@ -102,7 +100,7 @@ var tokens = []string{
 	"X-Long: " + strings.Repeat("x", 9000) + "\r\n", strings.Repeat("body", 5000), "4e20\r\n" + strings.Repeat("body", 5000) + "\r\n", "Content-Length: 20000\r\n",
 }
 
-// requests are what the clients send. The first and the third are used to check that all is well.
+// requests lists what the clients can send. The first and third also serve as the follow-up requests that must succeed.
 var requests = []string{
 	"GET /$ HTTP/1.1\r\nHost: x\r\n\r\n",
 	"HEAD /$ HTTP/1.1\r\nHost: x\r\n\r\n",
@@ -113,16 +111,16 @@ var requests = []string{
 	"GET /$ HTTP/1.0\r\n\r\n",
 }
 
-// script is a request, and what the upstream does when it gets it.
+// script is a request together with the upstream's scripted response to it.
 type script struct {
 	request string
-	marker  string   // occurs in request and response
-	parts   []string // of the response; each is sent in one write
+	marker  string   // unique ID that appears in both the request and the response
+	parts   []string // parts of the response, each sent in one write
 	end     byte     // closeConn, resetConn or 0
 
 	arrived  func()          // called when the request has arrived
-	together *sync.WaitGroup // until all requests of a round have arrived
-	busy     sync.WaitGroup  // while the upstream is sending
+	together *sync.WaitGroup // done once all requests in the round have arrived
+	busy     sync.WaitGroup  // held while the upstream is sending
 	received chan struct{}   // closed when the client has its response
 
 	// What the client got.
@@ -131,13 +129,13 @@ type script struct {
 	err  error
 }
 
-// madeUpUpstream responds to each request as its script says.
-type madeUpUpstream struct {
+// scriptedUpstream responds to each request according to its script.
+type scriptedUpstream struct {
 	last    atomic.Uint32
-	scripts sync.Map // by marker
+	scripts sync.Map // keyed by marker
 }
 
-func (u *madeUpUpstream) newScript(request int, response []byte) *script {
+func (u *scriptedUpstream) newScript(request int, response []byte) *script {
 	marker := fmt.Sprintf("id-%09d", u.last.Add(1))
 	s := &script{marker: marker, request: strings.Replace(requests[request%len(requests)], "$", marker, 1), received: make(chan struct{})}
 	part := ""
@@ -163,14 +161,14 @@ func (u *madeUpUpstream) newScript(request int, response []byte) *script {
 	return s
 }
 
-func (u *madeUpUpstream) serve(conn net.Conn) {
+func (u *scriptedUpstream) serve(conn net.Conn) {
 	for buffer := bufio.NewReader(conn); ; {
 		r, err := http.ReadRequest(buffer)
 		if err != nil {
 			return
 		}
 		s, ok := u.scripts.Load(strings.TrimPrefix(r.URL.Path, "/"))
-		if !ok || !s.(*script).play(conn, r) { //nolint:errcheck // there's nothing else
+		if !ok || !s.(*script).play(conn, r) { //nolint:errcheck // the map holds only scripts
 			return
 		}
 	}
@@ -183,7 +181,7 @@ func (s *script) play(conn net.Conn, r *http.Request) bool {
 	s.arrived()
 	s.together.Wait()
 	if r.Header.Get("X-Respond") != "early" {
-		_, _ = io.Copy(io.Discard, r.Body) // if it's incomplete, so is the next request
+		_, _ = io.Copy(io.Discard, r.Body) // a failure here also breaks the next request
 	}
 	for i, part := range s.parts {
 		if i > 0 {
@@ -198,7 +196,7 @@ func (s *script) play(conn net.Conn, r *http.Request) bool {
 		case <-s.received:
 			_, err := io.Copy(io.Discard, r.Body)
 			return err == nil
-		case <-time.After(5 * time.Millisecond): // the gateway expects more
+		case <-time.After(5 * time.Millisecond): // the gateway is waiting for more data
 		}
 	}
 	if s.end == resetConn {
@@ -208,13 +206,13 @@ func (s *script) play(conn net.Conn, r *http.Request) bool {
 	return false
 }
 
-// fuzzClient sends requests over a connection that it keeps as long as the gateway does.
+// fuzzClient sends requests over one connection for as long as the gateway keeps it open.
 type fuzzClient struct {
 	t    *testing.T
 	addr string
 	conn net.Conn
 	r    *bufio.Reader
-	raw  bytes.Buffer // all that was received for the current request
+	raw  bytes.Buffer // every byte received for the current request
 }
 
 func (c *fuzzClient) close() {
@@ -224,7 +222,7 @@ func (c *fuzzClient) close() {
 	}
 }
 
-// run sends the requests at once, each from its own client, and checks the responses.
+// run sends the requests concurrently, each from its own client, and checks the responses.
 func run(clients [2]*fuzzClient, scripts [2]*script) {
 	var together, all sync.WaitGroup
 	for _, s := range scripts {
@@ -237,9 +235,9 @@ func run(clients [2]*fuzzClient, scripts [2]*script) {
 		if s != nil {
 			all.Go(func() {
 				clients[i].do(s)
-				s.arrived() // if it never did
+				s.arrived() // in case the request never reached the upstream
 				close(s.received)
-				if !s.mayBeFollowed() {
+				if !s.forbidsReuse() {
 					s.busy.Wait()
 				}
 				clients[i].check(s)
@@ -249,8 +247,8 @@ func run(clients [2]*fuzzClient, scripts [2]*script) {
 	all.Wait()
 }
 
-// mayBeFollowed reports whether the gateway must not use the connection to the upstream again.
-func (s *script) mayBeFollowed() bool {
+// forbidsReuse reports whether the gateway must not reuse the upstream connection after this response.
+func (s *script) forbidsReuse() bool {
 	if s.err != nil {
 		return false
 	}
@@ -263,7 +261,7 @@ func (s *script) mayBeFollowed() bool {
 
 func (c *fuzzClient) do(s *script) {
 	if c.conn == nil {
-		if c.conn, s.err = net.Dial("tcp", c.addr); s.err != nil { //nolint:noctx // connects at once
+		if c.conn, s.err = net.Dial("tcp", c.addr); s.err != nil { //nolint:noctx // loopback connects immediately
 			return
 		}
 		_ = c.conn.SetDeadline(time.Now().Add(testTimeout)) // can't fail on an open connection
@@ -285,14 +283,14 @@ func readFinal(from *bufio.Reader, request string) (r *http.Response, body strin
 			return nil, "", err
 		}
 	}
-	defer r.Body.Close() //nolint:errcheck // read to its end
+	defer r.Body.Close() //nolint:errcheck // the body is read in full
 	all, err := io.ReadAll(r.Body)
 	return r, string(all), err
 }
 
 var anyMarker = regexp.MustCompile(`id-\d{9}`)
 
-// toleratedErrors are those of net/http about lengths like 02 and 2, and trailers that end with a bare LF.
+// toleratedErrors matches net/http's errors for repeated lengths like 02 and 2, and for trailers that end in a bare LF.
 var toleratedErrors = regexp.MustCompile("multiple Content-Length|trailer")
 
 // check fails the test unless the client got its own response or a clean error.
@@ -304,12 +302,12 @@ func (c *fuzzClient) check(s *script) {
 	}
 	if s.err != nil {
 		if network, ok := errors.AsType[net.Error](s.err); !errors.Is(s.err, io.EOF) && !errors.Is(s.err, io.ErrUnexpectedEOF) && (!ok || network.Timeout()) {
-			c.t.Errorf("%.40q: %v: %q", s.request, s.err, c.raw.String())
+			c.t.Errorf("%.40q: got error %v after receiving %q, want a response or a closed connection", s.request, s.err, c.raw.String())
 		}
 		return
 	}
 	if c.conn != nil && c.r.Buffered() > 0 {
-		c.t.Errorf("%.40q: more than a response: %q", s.request, c.raw.String())
+		c.t.Errorf("%.40q: got extra bytes after the response: %q", s.request, c.raw.String())
 	}
 	if s.StatusCode == http.StatusBadGateway {
 		return
@@ -319,6 +317,6 @@ func (c *fuzzClient) check(s *script) {
 		return
 	}
 	if err != nil || s.StatusCode != want.StatusCode || s.body != body {
-		c.t.Errorf("%.40q: got %q, want %q, %v", s.request, c.raw.String(), body, err)
+		c.t.Errorf("%.40q: got %q, want the upstream's status and body %q (error parsing the upstream's response: %v)", s.request, c.raw.String(), body, err)
 	}
 }

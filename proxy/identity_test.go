@@ -21,8 +21,8 @@ var identityHeaders = []string{proxy.HeaderProjectID, proxy.HeaderRole, proxy.He
 
 var restrictionHeaders = []string{proxy.HeaderPermissions, proxy.HeaderExpires, proxy.HeaderSuspended, proxy.HeaderIssuer}
 
-// spoofedHeaders are header lines that claim an identity, in spellings that some upstream takes for
-// the same name.
+// spoofedHeaders returns header lines that claim an identity, in every spelling that some upstream treats as the real
+// header name.
 func spoofedHeaders() []string {
 	var lines []string
 	for _, name := range slices.Concat(identityHeaders, restrictionHeaders) {
@@ -84,7 +84,7 @@ func TestIdentity_ComesOnlyFromTheCredential(t *testing.T) {
 			response := g.get("/a", lines...)
 			if c.want == nil {
 				if response.StatusCode != http.StatusUnauthorized || response.problem().Code != middleware.CodeUnauthorized || response.Header.Get("WWW-Authenticate") != "Bearer" || len(heads) > 0 {
-					t.Errorf("status %d, %s, %d requests forwarded", response.StatusCode, response.body, len(heads))
+					t.Errorf("got status %d and body %s with %d requests forwarded, want a 401 with a Bearer challenge and none forwarded", response.StatusCode, response.body, len(heads))
 				}
 				return
 			}
@@ -92,25 +92,25 @@ func TestIdentity_ComesOnlyFromTheCredential(t *testing.T) {
 			_, headers := parseHead(head)
 			for i, name := range identityHeaders {
 				if got := headers[strings.ToLower(name)]; strings.Join(got, "|") != c.want[i] {
-					t.Errorf("%s: %q, want %q", name, got, c.want[i])
+					t.Errorf("header %s: got %q, want %q", name, got, c.want[i])
 				}
 			}
 			if strings.Contains(head, "spoofed") {
 				t.Errorf("a spoofed header was forwarded:\n%s", head)
 			}
 			if got := headers["authorization"]; c.credential != "" && (len(got) != 1 || got[0] != "Bearer "+c.credential) {
-				t.Errorf("the credential was forwarded as %q", got)
+				t.Errorf("the upstream got Authorization %q, want the client's credential unchanged", got)
 			}
 		})
 	}
 }
 
-func TestIdentity_HasWhatRestrictsTheCaller(t *testing.T) {
+func TestIdentity_ForwardsCallerRestrictions(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
 	g, suspended := startGateway(t, upstream), uuid.New()
 	g.setPolicy("projects: {%s: {suspended: true}}", suspended)
-	for want, grant := range map[string]auth.Grant{ // as in restrictionHeaders
+	for want, grant := range map[string]auth.Grant{ // values are in the order of restrictionHeaders
 		"[[*] [] [] []]":                           {Kind: auth.ServiceRole},
 		"[[] [] [true] []]":                        {Kind: auth.Anon, Project: suspended},
 		"[[locks.manage,a%2C*%20%0A%25] [] [] []]": {Kind: auth.ServiceRole, Permissions: []string{"locks.manage", "a,* \n%"}},
@@ -123,12 +123,12 @@ func TestIdentity_HasWhatRestrictsTheCaller(t *testing.T) {
 			got = append(got, headers[strings.ToLower(name)])
 		}
 		if fmt.Sprint(got) != want {
-			t.Errorf("got %v, want %s", got, want)
+			t.Errorf("the upstream got restriction headers %v, want %s", got, want)
 		}
 	}
 }
 
-func TestIdentity_OtherSchemesAreForTheUpstream(t *testing.T) {
+func TestIdentity_OtherAuthSchemesAreLeftToTheUpstream(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
 	for _, c := range []struct {
@@ -140,23 +140,23 @@ func TestIdentity_OtherSchemesAreForTheUpstream(t *testing.T) {
 		{configs.ProxyAuthRequired, "Basic dTpw", http.StatusUnauthorized},
 		{configs.ProxyAuthOptional, "bearer dTpw", http.StatusUnauthorized},
 		{configs.ProxyAuthOptional, "Bearer\tdTpw", http.StatusUnauthorized},
-		{configs.ProxyAuthOptional, "dTpw", http.StatusUnauthorized}, // somebody forgot Bearer
+		{configs.ProxyAuthOptional, "dTpw", http.StatusUnauthorized}, // the client forgot the Bearer prefix
 		{configs.ProxyAuthOptional, "Basic dTpw\r\nAuthorization: Bearer dTpw", http.StatusUnauthorized},
 	} {
 		response := startGateway(t, upstream, func(s *configs.Settings) { s.ProxyAuth = c.mode }).get("/", "Authorization: "+c.authorization)
 		if response.StatusCode != c.want {
-			t.Errorf("%s, %q: status %d, want %d", c.mode, c.authorization, response.StatusCode, c.want)
+			t.Errorf("auth %s, Authorization %q: got status %d, want %d", c.mode, c.authorization, response.StatusCode, c.want)
 		}
 		if response.StatusCode == http.StatusOK {
 			_, headers := parseHead(receive(t, heads, "the request"))
 			if got := strings.Join(headers["authorization"], "|"); got != c.authorization || len(headers["x-volcano-role"]) > 0 {
-				t.Errorf("%q arrived as %q, %v", c.authorization, got, headers)
+				t.Errorf("sent Authorization %q: the upstream got %q among headers %v, want it unchanged and no role", c.authorization, got, headers)
 			}
 		}
 	}
 }
 
-func TestIdentity_Policy(t *testing.T) {
+func TestIdentity_AppliesRevocationAndSuspension(t *testing.T) {
 	t.Parallel()
 	project, suspended := uuid.New(), uuid.New()
 	parsed, err := policy.Parse("test", []byte("projects:\n  "+project.String()+": {revoked_keys: [revoked]}\n  "+suspended.String()+": {suspended: true}\n"))
@@ -174,7 +174,7 @@ func TestIdentity_Policy(t *testing.T) {
 		"a suspended project loses only its locks": {auth.Grant{Kind: auth.Anon, Project: suspended}, http.StatusOK},
 	} {
 		if response := g.get("/", "Authorization: Bearer "+newCredential(t, c.grant)); response.StatusCode != c.want {
-			t.Errorf("%s: status %d, %s", name, response.StatusCode, response.body)
+			t.Errorf("%s: got status %d and body %s, want %d", name, response.StatusCode, response.body, c.want)
 		}
 	}
 }

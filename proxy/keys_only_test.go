@@ -60,7 +60,7 @@ routes:
 	}
 }
 
-func TestKeyOnly_AppliesToWaitingRequests(t *testing.T) {
+func TestKeyOnly_AppliesToQueuedRequests(t *testing.T) {
 	t.Parallel()
 	credential := newCredential(t, auth.Grant{Kind: auth.Anon, KeyID: "k"})
 	key := "X-Key: " + credential
@@ -92,7 +92,7 @@ func TestKeyOnly_AppliesToWaitingRequests(t *testing.T) {
 	}
 }
 
-func TestKeyOnly_EndsOnlyTheStreamsThatItAffects(t *testing.T) {
+func TestKeyOnly_EndsOnlyAffectedStreams(t *testing.T) {
 	t.Parallel()
 	upstream, _ := startWebSocketUpstream(t)
 	g, project := startGateway(t, upstream), uuid.New()

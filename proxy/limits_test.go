@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// connectFrom connects from another address of this machine.
+// connectFrom connects from the given loopback address.
 func (g *gateway) connectFrom(address string) *client {
 	g.t.Helper()
 	testkit.LinuxOnly(g.t, "other systems have no loopback address "+address)
@@ -31,8 +31,8 @@ func (g *gateway) connectFrom(address string) *client {
 	return newClient(g.t, conn)
 }
 
-// Many more silent clients than slots, from one address and from several.
-func TestLimits_SilentClientsLeaveRoomForOthers(t *testing.T) {
+// Stalled clients far outnumber the slots. They connect first from one address, then from several.
+func TestLimits_StalledClientsLeaveSlotsForOthers(t *testing.T) {
 	t.Parallel()
 	const limit, silent = 24, 60
 	small, large := "Content-Length: 100\r\n\r\na", "Content-Length: 100000\r\n\r\na"
@@ -57,26 +57,26 @@ func TestLimits_SilentClientsLeaveRoomForOthers(t *testing.T) {
 				}
 			}
 			used := func(kind string) int { return g.proxy.Slots()[kind]().Used }
-			testkit.Eventually(t, "the silent clients have what they can get", func() bool {
+			testkit.Eventually(t, "the stalled clients hold their full share of slots", func() bool {
 				return used("upload") >= limit*3/4 && used("websocket") >= limit*3/4
 			})
 			for range 3 {
 				for _, request := range []string{"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\n" + strings.Repeat("x", 100_000)} {
 					if response := g.do(request); response.StatusCode != http.StatusOK {
-						t.Errorf("%.4s gets status %d, %s", request, response.StatusCode, response.body)
+						t.Errorf("%.4s from another client: got status %d and body %s, want 200", request, response.StatusCode, response.body)
 					}
 				}
 				_ = g.openWebSocket().Close()
 			}
 			if n := used("request"); n > 0 {
-				t.Errorf("%d clients that haven't sent their small body hold a slot", n)
+				t.Errorf("%d clients hold a slot before sending all of their small body, want 0", n)
 			}
 		})
 	}
 }
 
-// The client sends a byte now and then, so it never exceeds the idle timeout.
-func TestLimits_MinimumRateOfUploads(t *testing.T) {
+// The client trickles bytes, so it never hits the idle timeout.
+func TestLimits_UploadBelowMinimumRateTimesOut(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) }))
 	g.proxy.SetBodyIdleTimeout(shortTimeout)
@@ -91,11 +91,11 @@ func TestLimits_MinimumRateOfUploads(t *testing.T) {
 		}
 	}()
 	if response := client.read(http.MethodPost); response.StatusCode != http.StatusRequestTimeout {
-		t.Errorf("status %d, %s", response.StatusCode, response.body)
+		t.Errorf("slow upload: got status %d and body %s, want 408", response.StatusCode, response.body)
 	}
 }
 
-// Otherwise, clients that don't read their responses would keep others waiting.
+// If the slot were held, clients that don't read their responses would keep others waiting.
 func TestLimits_SlotIsFreeBeforeTheResponseIsSent(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(http.ResponseWriter, *http.Request) {}))
@@ -108,19 +108,19 @@ func TestLimits_SlotIsFreeBeforeTheResponseIsSent(t *testing.T) {
 	})
 	response, err := app.Test(httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil), int(testTimeout.Milliseconds()))
 	if err != nil || response.StatusCode != http.StatusOK {
-		t.Fatalf("got %v, %v", response, err)
+		t.Fatalf("GET: got response %v and error %v, want 200", response, err)
 	}
 	_ = response.Body.Close()
 }
 
 // While the upstream is down, clients that send slowly must not keep others waiting for a slot.
-func TestLimits_RefusedUploadLeavesItsSlot(t *testing.T) {
+func TestLimits_RefusedUploadReleasesItsSlot(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, "http://127.0.0.1:1") // nothing listens there
 	client := g.connect()
 	client.write("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\na")
 	if response := client.read(http.MethodPost); response.StatusCode != http.StatusBadGateway || !response.Close {
-		t.Errorf("status %d, closes the connection: %t, %s", response.StatusCode, response.Close, response.body)
+		t.Errorf("upload to a stopped upstream: got status %d, close = %t and body %s, want 502 and a closed connection", response.StatusCode, response.Close, response.body)
 	}
 	if n := g.proxy.Slots()["upload"]().Used; n > 0 {
 		t.Error("the upload still has its slot")
@@ -128,7 +128,7 @@ func TestLimits_RefusedUploadLeavesItsSlot(t *testing.T) {
 }
 
 // The response timeout also ends an upload that the upstream doesn't read.
-func TestLimits_UpstreamStopsReadingAnUpload(t *testing.T) {
+func TestLimits_UploadTimesOutIfUpstreamStopsReading(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startRawUpstream(t, func(conn net.Conn) {
 		readHead(bufio.NewReader(conn))
@@ -138,12 +138,12 @@ func TestLimits_UpstreamStopsReadingAnUpload(t *testing.T) {
 	client.write("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000000\r\n\r\n")
 	go func() {
 		for block := make([]byte, 1<<20); ; {
-			if _, err := client.Write(block); err != nil { // all buffers are full, and then the gateway closes the connection
+			if _, err := client.Write(block); err != nil { // blocks once the buffers fill, until the gateway closes the connection
 				return
 			}
 		}
 	}()
 	if response := client.read(http.MethodPost); response.StatusCode != http.StatusGatewayTimeout {
-		t.Errorf("status %d, %s", response.StatusCode, response.body)
+		t.Errorf("unread upload: got status %d and body %s, want 504", response.StatusCode, response.body)
 	}
 }

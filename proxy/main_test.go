@@ -11,10 +11,10 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	log.SetOutput(io.Discard)           // here the gateway logs each failed request, and net/http each broken connection
-	_ = flag.Set("test.parallel", "16") // most tests wait; -parallel still overrides it
+	log.SetOutput(io.Discard)           // silence logs of failed requests (gateway) and broken connections (net/http)
+	_ = flag.Set("test.parallel", "16") // most tests spend their time waiting; -parallel still overrides this
 	if flag.Parse(); flag.Lookup("test.bench").Value.String() != "" {
-		os.Exit(m.Run()) // the client of the benchmark leaves goroutines behind
+		os.Exit(m.Run()) // skip the leak check, because the benchmark's client leaves goroutines behind
 	}
 	goleak.VerifyTestMain(m,
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"), // never ends

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-func TestErrors_AllowOriginAfterPanicAndParseError(t *testing.T) {
+func TestErrors_SetAllowOriginAfterPanicOrParseError(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startNamed(t, "api"))
 	g.setPolicy("default: {requests_per_minute: 1}")
@@ -29,7 +29,7 @@ func TestErrors_AllowOriginAfterPanicAndParseError(t *testing.T) {
 		r := g.get("/", c.first, c.second)
 		r.want(t, name, c.status)
 		if r.Header.Get("Access-Control-Allow-Origin") != c.allowed || r.Header.Get("Vary") != "Origin" {
-			t.Errorf("%s: %v", name, r.Header)
+			t.Errorf("%s: got headers %v, want Access-Control-Allow-Origin: %s and Vary: Origin", name, r.Header, c.allowed)
 		}
 	}
 }

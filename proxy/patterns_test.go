@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-func TestPatterns_ReadTheRequestAsTheAPIMight(t *testing.T) {
+func TestPatterns_MatchMethodAndRejectMethodOverrides(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startNamed(t, "other"))
 	g.setPolicy(`routes:
@@ -30,7 +30,7 @@ func TestPatterns_ReadTheRequestAsTheAPIMight(t *testing.T) {
 		"GET /v1/posts/7?_method%00a=PUT":    "400",
 		"GET /v1/posts/7|x_http_method: PUT": "400",
 
-		"OPTIONS /v1/posts/7|" + asks:                             "", // without the API's body
+		"OPTIONS /v1/posts/7|" + asks:                             "", // the API's body is dropped
 		"OPTIONS /v1/posts/7|" + asks + "|X-Volcano-Fence: job=1": "401",
 	} {
 		lines := strings.Split(request, "|")
@@ -38,7 +38,7 @@ func TestPatterns_ReadTheRequestAsTheAPIMight(t *testing.T) {
 	}
 }
 
-func TestPatterns_TellAWebSocketWhatItNeeds(t *testing.T) {
+func TestPatterns_RefusedWebSocketIsToldToUseRouteWithoutMethod(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startNamed(t, "api"))
 	g.setPolicy("routes: {/: {auth: deny}, GET /feed: {auth: service_role}}")
@@ -51,7 +51,7 @@ func TestPatterns_TellAWebSocketWhatItNeeds(t *testing.T) {
 	}
 }
 
-func TestPatterns_TellAWebSocketThatThePatternIsStricter(t *testing.T) {
+func TestPatterns_ExplainWhyStricterPatternRefusesWebSocket(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startNamed(t, "api"))
 	g.setPolicy(`routes:
@@ -70,7 +70,7 @@ func TestPatterns_TellAWebSocketThatThePatternIsStricter(t *testing.T) {
 	}
 }
 
-func TestPatterns_EndAStreamByItsMethod(t *testing.T) {
+func TestPatterns_EndStreamWhoseMethodIsNoLongerAllowed(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, serveEvents))
 	streams := map[string]io.Reader{
@@ -100,6 +100,6 @@ func TestAfterAWait_CurrentRouteApplies(t *testing.T) {
 	deletion.read(http.MethodDelete).want(t, "a method that is denied now", "403")
 	upload.read(http.MethodPut).want(t, "a body that is too large now", "413")
 	if got := page.read(http.MethodGet).Header.Get("Access-Control-Allow-Origin"); got != "*" {
-		t.Errorf("the response allows the origin %q, want * of the current route", got)
+		t.Errorf("got Access-Control-Allow-Origin %q, want * from the current route", got)
 	}
 }

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// These tests have more bytes than the small buffer of a quiet stream. buffers_test.go pauses at each byte.
+// These tests send more bytes than fit in an idle stream's small buffer. buffers_test.go tests a pause at every byte.
 
-func TestPause_LargeTrailersFollow(t *testing.T) {
+func TestPause_LargeTrailersAreForwarded(t *testing.T) {
 	t.Parallel()
 	call := startPricedGateway(t).call()
 	call.begin(usageOf(1))
@@ -18,7 +18,7 @@ func TestPause_LargeTrailersFollow(t *testing.T) {
 	call.customer.want(end)
 }
 
-func TestPause_StreamThatBreaksOffDoesNotLookComplete(t *testing.T) {
+func TestPause_TruncatedStreamDoesNotLookComplete(t *testing.T) {
 	t.Parallel()
 	call := startPricedGateway(t).call()
 	call.begin(usageOf(1), strings.Repeat(" ", 5000), usageOf(2))

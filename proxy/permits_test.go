@@ -35,9 +35,9 @@ func TestPermit_IsKeptUntilTheResponseEnds(t *testing.T) {
 		holder := g.connect()
 		holder.write(request)
 		readHead(holder.r)
-		g.get("/", key).want(t, "a request beside "+name, "429")
+		g.get("/", key).want(t, "a request during "+name, "429")
 
 		_ = holder.Close()
-		testkit.Eventually(t, name+" gives its permit back", func() bool { return g.get("/", key).StatusCode == http.StatusOK })
+		testkit.Eventually(t, name+" releases its permit", func() bool { return g.get("/", key).StatusCode == http.StatusOK })
 	}
 }

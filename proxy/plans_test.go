@@ -26,7 +26,7 @@ func TestPlans_DecideWhoMayCallARoute(t *testing.T) {
 		{"", "roles: service_role, plans: secret", "not_in_plan"},
 		{"plan: secret", "roles: service_role, plans: []", "not_in_plan"},
 
-		// An upgrade wouldn't help these.
+		// A plan upgrade wouldn't help in these cases.
 		{"plan: free", "roles: anon, plans: secret", "forbidden"},
 		{"plan: free", "roles: service_role, permissions: write, plans: secret", "forbidden"},
 		{"plan: free, suspended: partly", "roles: service_role, plans: secret", "forbidden"},
@@ -34,12 +34,12 @@ func TestPlans_DecideWhoMayCallARoute(t *testing.T) {
 		g.setPolicy("plans: {free: {}, secret: {}}\nprojects: {%s: {%s}}\nroutes: {/export: {auth: {%s}}}", project, c.entry, c.auth)
 		got := g.get("/export", key)
 		if got.problem().Code != c.code || (got.StatusCode == http.StatusForbidden) != (c.code != "") || strings.Contains(got.body, "secret") {
-			t.Errorf("{%s} at {%s} got %d %s, want the code %q, and no plan's name", c.entry, c.auth, got.StatusCode, got.body, c.code)
+			t.Errorf("project {%s}, route auth {%s}: got %d %s, want code %q and no plan name", c.entry, c.auth, got.StatusCode, got.body, c.code)
 		}
 	}
 }
 
-func TestPlans_AreSentOnlyByTheGateway(t *testing.T) {
+func TestPlans_OnlyTheGatewaySetsThePlanHeader(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
 	g, project := startGateway(t, upstream), uuid.New()
@@ -68,7 +68,7 @@ func TestPlans_AreSentOnlyByTheGateway(t *testing.T) {
 	}
 }
 
-func TestPlans_AChangeEndsStreams(t *testing.T) {
+func TestPlans_PlanChangeEndsAffectedStreams(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	key := "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.Anon, Project: project})
@@ -88,7 +88,7 @@ func TestPlans_AChangeEndsStreams(t *testing.T) {
 		sockets[i] = g.openWebSocket(key)
 		g.setPolicy(plans, project, "free", c.rest)
 	}
-	for i, c := range slices.Backward(cases) { // when the last has ended, the others have been checked too
+	for i, c := range slices.Backward(cases) { // once the last socket has closed, the others have been checked too
 		if c.reason == "" {
 			sockets[i].wantEcho("still open")
 		} else {
@@ -96,20 +96,20 @@ func TestPlans_AChangeEndsStreams(t *testing.T) {
 		}
 	}
 
-	// An answer may finish on the old plan, as it may after an expiry, but not on a route that the new plan lacks.
+	// A streamed response may finish on the old plan, as it may after an expiry, unless the new plan excludes its route.
 	g := startGateway(t, startUpstream(t, serveEvents))
 	g.setPolicy(plans, project, "pro", "send_plan: true")
-	answer, subscription := g.openEvents("POST", key), g.openEvents("GET", key)
+	streamed, subscription := g.openEvents("POST", key), g.openEvents("GET", key)
 	g.setPolicy(plans, project, "free", "send_plan: true")
 	if _, err := io.ReadAll(subscription); err != nil {
 		t.Errorf("a subscription got %v after a change of plan, want a normal end", err)
 	}
 	if open := g.proxy.Slots()["answer"]().Used; open == 0 {
-		t.Error("a change of plan has ended an answer, which should be allowed to finish")
+		t.Error("a plan change ended a streamed response, want it allowed to finish")
 	}
 
 	g.setPolicy(plans, project, "free", cases[2].rest)
-	if _, err := io.ReadAll(answer); !errors.Is(err, io.ErrUnexpectedEOF) {
-		t.Errorf("an answer got %v after a downgrade, want a body that is visibly incomplete", err)
+	if _, err := io.ReadAll(streamed); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("a streamed response got %v after a downgrade, want a body that is visibly incomplete", err)
 	}
 }

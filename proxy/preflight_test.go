@@ -30,7 +30,7 @@ func TestPreflight_ResponseKeepsOnlyWhatABrowserNeeds(t *testing.T) {
 			}
 		}), func(s *configs.Settings) { s.ProxyAuth = configs.ProxyAuthRequired })
 		client := g.connect()
-		for range 2 { // nothing is left on either connection
+		for range 2 { // the second request shows that neither connection has leftover bytes
 			client.write("OPTIONS /orders HTTP/1.1\r\nHost: x\r\nOrigin: http://app.test\r\nAccess-Control-Request-Method: GET\r\n\r\n")
 			head := readHead(client.r)
 			line, got := parseHead(head)
@@ -38,7 +38,7 @@ func TestPreflight_ResponseKeepsOnlyWhatABrowserNeeds(t *testing.T) {
 			isKept := strings.Contains(response, "HTTP/1.1 "+status) && status != "103" && len(got["access-control-allow-origin"])+len(got["vary"])+len(got["allow"]) == 3
 			hasNoBody := status == fmt.Sprint(http.StatusNoContent) || fmt.Sprint(got["content-length"]) == "[0]"
 			if !isKept || !hasNoBody || strings.Contains(head, "secret") {
-				t.Errorf("%s:\n%s", name, head)
+				t.Errorf("%s: want the upstream's status, its CORS, Vary and Allow headers, and no body or secret; got:\n%s", name, head)
 			}
 		}
 	}

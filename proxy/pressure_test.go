@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// The size of the tests' listener, and the thresholds that package shares derives from it.
+// The test listener's size, and the thresholds that package shares derives from it.
 const (
 	listenerSize     = 32
 	maxWithQueuing   = listenerSize * 3 / 4   // beyond this, a request can't wait for a slot
@@ -25,8 +25,8 @@ const (
 // hungGateway has a small listener, and an upstream that never responds.
 type hungGateway struct {
 	*gateway
-	arrived atomic.Int64 // number of requests that the upstream has got
-	held    int          // number of requests that wait for a slot or a response
+	arrived atomic.Int64 // number of requests that reached the upstream
+	held    int          // number of requests waiting for a slot or a response
 }
 
 func startHungGateway(t *testing.T, options ...func(*configs.Settings)) *hungGateway {
@@ -43,7 +43,7 @@ func startHungGateway(t *testing.T, options ...func(*configs.Settings)) *hungGat
 	return g
 }
 
-// fillTo sends requests until the gateway holds that many.
+// fillTo sends copies of request until the gateway holds total requests.
 func (g *hungGateway) fillTo(total int, request string) {
 	g.t.Helper()
 	for g.held < total {
@@ -67,11 +67,11 @@ func (r response) wantUnsent(t *testing.T, what string) {
 func (g *hungGateway) wantFailed(kind string, want int) {
 	g.t.Helper()
 	if got := g.proxy.Slots()[kind]().Failed; got != want {
-		g.t.Errorf("the metrics count %d failures for the kind %s, want %d", got, kind, want)
+		g.t.Errorf("got %d failures in the metrics for %s slots, want %d", got, kind, want)
 	}
 }
 
-func TestPressure_CrowdedListenerGivesAFreeSlotOr504(t *testing.T) {
+func TestPressure_NearlyFullListenerReturns504InsteadOfQueuing(t *testing.T) {
 	t.Parallel()
 	for kind, option := range map[string]func(*configs.Settings){
 		"request":  func(s *configs.Settings) { s.UpstreamMaxConns = 1 },
@@ -86,12 +86,12 @@ func TestPressure_CrowdedListenerGivesAFreeSlotOr504(t *testing.T) {
 		}
 
 		if kind == "request" {
-			g.fillTo(maxWithQueuing+1, webSocketRequest) // its kind has a free slot
+			g.fillTo(maxWithQueuing+1, webSocketRequest) // WebSocket slots are still free
 		}
 	}
 }
 
-func TestPressure_NothingIsForwardedInTheLastSixteenth(t *testing.T) {
+func TestPressure_LastSixteenthOfListenerIsNotUsedForForwarding(t *testing.T) {
 	t.Parallel()
 	g := startHungGateway(t)
 	g.setPolicy("routes: {/: {auth: optional}, /private: {auth: required}}")
@@ -111,7 +111,7 @@ func TestPressure_NothingIsForwardedInTheLastSixteenth(t *testing.T) {
 	}
 }
 
-func TestPressure_SubscriptionsLeaveSpaceForOtherRequests(t *testing.T) {
+func TestPressure_SubscriptionsLeaveCapacityForOtherRequests(t *testing.T) {
 	t.Parallel()
 	const (
 		size             = 64
@@ -121,7 +121,7 @@ func TestPressure_SubscriptionsLeaveSpaceForOtherRequests(t *testing.T) {
 	)
 
 	g := startGatewayOn(t, clientconn.Limit(listen(t).Listener, size), startUpstream(t, serveEvents))
-	for range maxSubscriptions + 1 { // these must not stay counted
+	for range maxSubscriptions + 1 { // finished requests must not count against the limit
 		g.get("/events", "Accept: text/event-stream", "Authorization: Bearer wrong", "Connection: close").want(t, "a wrong credential", "401")
 		g.get("/", "Accept: text/event-stream", "Connection: close").want(t, "a subscription that ends", "")
 	}
@@ -141,7 +141,7 @@ func TestPressure_SubscriptionsLeaveSpaceForOtherRequests(t *testing.T) {
 	g.get("/").want(t, "an ordinary request", "")
 }
 
-func TestPressure_HungUpstreamLeavesSpaceForAnother(t *testing.T) {
+func TestPressure_HungUpstreamLeavesCapacityForOtherUpstreams(t *testing.T) {
 	t.Parallel()
 	g := startHungGateway(t, func(s *configs.Settings) { s.UpstreamMaxConns = 1 })
 	g.setPolicy("routes: {/: {auth: optional}, /other: {upstream: %q}}", startUpstream(t, func(http.ResponseWriter, *http.Request) {}))

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestQuota(t *testing.T) {
+func TestQuota_LimitsForwardedRequests(t *testing.T) {
 	t.Parallel()
 	limited, unlimited := uuid.New(), uuid.New()
 	now := time.Unix(1_800_000_000, 0)
@@ -33,7 +33,7 @@ func TestQuota(t *testing.T) {
 		decide    func() (store.Decision, error)
 		status    int
 		remaining string // X-RateLimit-Remaining
-		counted   int    // calls of the store
+		counted   int    // number of store calls
 		uncounted int64
 	}{
 		"within the limit":           {limited, "", used(true, 1), 200, "1", 1, 0},
@@ -62,24 +62,25 @@ func TestQuota(t *testing.T) {
 			}
 			response := client.read(http.MethodGet)
 			if response.StatusCode != c.status || (forwarded == 1) != (c.status == http.StatusOK) {
-				t.Errorf("%s, %q: status %d, forwarded %d times", name, request, response.StatusCode, forwarded)
+				t.Errorf("%s, %q: got status %d, forwarded %d times; want %d, forwarded once only if 200", name, request, response.StatusCode, forwarded, c.status)
 			}
 			if got := response.Header.Get("X-RateLimit-Remaining"); got != c.remaining || len(response.Header.Values("X-RateLimit-Remaining")) > 1 {
-				t.Errorf("%s, %q: remaining %q, want %q", name, request, got, c.remaining)
+				t.Errorf("%s, %q: got X-RateLimit-Remaining %q, want only %q", name, request, got, c.remaining)
 			}
 			if len(g.store.commands) != c.counted || g.proxy.Uncounted() != c.uncounted {
-				t.Errorf("%s, %q: counted %d, uncounted %d", name, request, len(g.store.commands), g.proxy.Uncounted())
+				t.Errorf("%s, %q: got %d store calls and %d uncounted requests, want %d and %d",
+					name, request, len(g.store.commands), g.proxy.Uncounted(), c.counted, c.uncounted)
 			}
 			for _, command := range g.store.commands {
 				if command != (lockcore.Command{}) {
-					t.Errorf("the store got %+v", command)
+					t.Errorf("the store got lock command %+v, want none", command)
 				}
 			}
 		}
 	}
 }
 
-func TestQuota_UpstreamsEntriesStayBesideOurs(t *testing.T) {
+func TestQuota_MergesUpstreamRateLimitEntries(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header()["RateLimit"] = r.Header["Send"]
@@ -111,7 +112,7 @@ func TestQuota_UpstreamsEntriesStayBesideOurs(t *testing.T) {
 	}
 }
 
-func TestQuota_UpstreamsRefusalKeepsItsOwnHeaders(t *testing.T) {
+func TestQuota_Upstream429KeepsItsOwnHeaders(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("X-RateLimit-Remaining", "0")
@@ -123,6 +124,6 @@ func TestQuota_UpstreamsRefusalKeepsItsOwnHeaders(t *testing.T) {
 	}
 	header := g.get("/", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon})).Header
 	if header.Get("X-RateLimit-Remaining") != "0" || strings.Count(fmt.Sprint(header), "Ratelimit") != 1 {
-		t.Errorf("got %v", header)
+		t.Errorf("upstream 429: got headers %v, want only the upstream's X-RateLimit-Remaining: 0 and none of the gateway's", header)
 	}
 }

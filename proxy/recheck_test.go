@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// The request was counted for the old project, so it would get past the limits of the new one.
-func TestAfterAWait_RequestIsNotSentForAnotherProject(t *testing.T) {
+// The request was counted against the old project, so forwarding it would bypass the new project's limits.
+func TestAfterAWait_RequestIsRefusedIfItsProjectChanged(t *testing.T) {
 	t.Parallel()
 	keys, token := startIssuer(t)
 	g := startBusyGateway(t, serveEvents, withCapacityOfOne)
@@ -28,7 +28,7 @@ func TestAfterAWait_RequestIsNotSentForAnotherProject(t *testing.T) {
 
 	const reason = "while the request waited"
 	if r := waiter.read(http.MethodGet); r.StatusCode != http.StatusUnauthorized || !strings.Contains(r.body, reason) {
-		t.Errorf("after its issuer got another project, the request got %d %s; want 401 with %q", r.StatusCode, r.body, reason)
+		t.Errorf("after its issuer's project changed, the request got %d %s; want 401 with %q", r.StatusCode, r.body, reason)
 	}
 	if got := g.forwarded.Load(); got != 0 {
 		t.Errorf("the upstream got %d requests, want none", got)
@@ -49,7 +49,7 @@ func TestAfterAWait_PreflightWithAKeyIsCheckedAgain(t *testing.T) {
 	waiter.read(http.MethodOptions).want(t, "a preflight whose key was revoked while it waited", "401")
 }
 
-func TestAfterAWait_PreflightIsAnsweredIfItsRouteGotCORS(t *testing.T) {
+func TestAfterAWait_GatewayHandlesPreflightIfCORSWasAdded(t *testing.T) {
 	t.Parallel()
 	g := startBusyGateway(t, serveEvents, withCapacityOfOne)
 	const listed = "https://a.example"
@@ -81,7 +81,7 @@ func TestAfterAWait_PreflightIsAnsweredIfItsRouteGotCORS(t *testing.T) {
 	}
 }
 
-func TestAfterAWait_RouteThatWasClosedDuringAdmissionForwardsNothing(t *testing.T) {
+func TestAfterAWait_RouteClosedDuringAdmissionForwardsNothing(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, serveEvents))
 	g.setPolicy("default: {requests_per_minute: 10}")

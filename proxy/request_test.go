@@ -29,13 +29,13 @@ func TestRequest_TargetIsForwardedUnchanged(t *testing.T) {
 		g := startGateway(t, upstream, func(s *configs.Settings) { s.Upstream.Path = base })
 		for _, target := range targets {
 			if response := g.get(target); response.StatusCode != http.StatusOK {
-				t.Errorf("%q: status %d, %s", target, response.StatusCode, response.body)
+				t.Errorf("GET %q: got status %d and body %s, want 200", target, response.StatusCode, response.body)
 				continue
 			}
 			line, _ := parseHead(receive(t, heads, target))
-			line = strings.Replace(line, " http://api.example/", " /", 1) // the absolute form means the same
+			line = strings.Replace(line, " http://api.example/", " /", 1) // the absolute form is equivalent
 			if line != "GET "+base+target+" HTTP/1.1" {
-				t.Errorf("%q was forwarded as %q", target, line)
+				t.Errorf("%q was forwarded as %q, want the target unchanged", target, line)
 			}
 		}
 	}
@@ -51,12 +51,12 @@ func TestRequest_CannotChooseAnotherHost(t *testing.T) {
 		{"GET /a HTTP/1.0\r\n\r\n", "GET /a HTTP/1.1", strings.TrimPrefix(upstream, "http://")},
 	} {
 		if response := g.do(c.request); response.StatusCode != http.StatusOK {
-			t.Errorf("%q: status %d, %s", c.request, response.StatusCode, response.body)
+			t.Errorf("%q: got status %d and body %s, want 200", c.request, response.StatusCode, response.body)
 			continue
 		}
 		line, headers := parseHead(receive(t, heads, c.request))
 		if host := headers["host"]; line != c.line || len(host) != 1 || host[0] != c.host {
-			t.Errorf("%q was forwarded as %q with Host %q", c.request, line, host)
+			t.Errorf("%q was forwarded as %q with Host %q, want %q with Host %q", c.request, line, host, c.line, c.host)
 		}
 	}
 	for _, request := range []string{
@@ -70,15 +70,15 @@ func TestRequest_CannotChooseAnotherHost(t *testing.T) {
 		"GET /a HTTP/1.1\r\nHost: \xc3\xa9\r\n\r\n",
 	} {
 		if response := g.do(request); response.StatusCode != http.StatusBadRequest || response.problem().Code != middleware.CodeInvalidRequest {
-			t.Errorf("%q: status %d, %s", request, response.StatusCode, response.body)
+			t.Errorf("%q: got status %d and body %s, want 400", request, response.StatusCode, response.body)
 		}
 	}
 	if len(heads) > 0 {
-		t.Errorf("the upstream received %q", <-heads)
+		t.Errorf("the upstream received %q, want nothing", <-heads)
 	}
 }
 
-// TestMightReachLocks in package routing has all spellings.
+// TestMightReachLocks in package routing covers the full set of spellings.
 func TestRequest_CannotReachLocksOrLeaveTheBasePath(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
@@ -89,16 +89,16 @@ func TestRequest_CannotReachLocksOrLeaveTheBasePath(t *testing.T) {
 		g := startGateway(t, upstream, func(s *configs.Settings) { s.Upstream.Path = base })
 		for _, target := range targets {
 			if response := g.get(target); response.StatusCode != http.StatusNotFound || response.problem().Code != middleware.CodeNotFound {
-				t.Errorf("%q: status %d, %s", target, response.StatusCode, response.body)
+				t.Errorf("GET %q: got status %d and body %s, want 404", target, response.StatusCode, response.body)
 			}
 		}
 	}
 	if len(heads) > 0 {
-		t.Errorf("the upstream received %q", <-heads)
+		t.Errorf("the upstream received %q, want nothing", <-heads)
 	}
 }
 
-func TestRequest_Host(t *testing.T) {
+func TestRequest_HostIsPassedOrRewritten(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
 	for mode, want := range map[string]string{
@@ -108,10 +108,10 @@ func TestRequest_Host(t *testing.T) {
 		startGateway(t, upstream, func(s *configs.Settings) { s.ProxyHost = mode }).get("/")
 		_, headers := parseHead(receive(t, heads, mode))
 		if got := headers["host"]; len(got) != 1 || got[0] != want {
-			t.Errorf("%s: Host %q, want %q", mode, got, want)
+			t.Errorf("%s: got Host %q, want %q", mode, got, want)
 		}
 		if got := headers["x-forwarded-host"]; len(got) != 1 || got[0] != "api.example" {
-			t.Errorf("%s: X-Forwarded-Host %q", mode, got)
+			t.Errorf("%s: got X-Forwarded-Host %q, want api.example", mode, got)
 		}
 	}
 }
@@ -126,15 +126,15 @@ func TestRequest_EveryMethodIsForwarded(t *testing.T) {
 		response := g.do(method + " /a HTTP/1.1\r\nHost: api.example\r\nIdempotency-Key: k\r\n\r\n")
 		line, headers := parseHead(receive(t, heads, method))
 		if response.StatusCode != http.StatusOK || line != method+" /a HTTP/1.1" {
-			t.Errorf("%s: status %d, forwarded as %q", method, response.StatusCode, line)
+			t.Errorf("%s: got status %d and forwarded request line %q, want 200 and the line unchanged", method, response.StatusCode, line)
 		}
 		if len(headers["transfer-encoding"]) > 0 || len(headers["content-length"]) > 1 || len(headers["idempotency-key"]) != 1 {
-			t.Errorf("%s without a body was forwarded with %v", method, headers)
+			t.Errorf("%s without a body: the upstream got headers %v, want one Idempotency-Key, at most one Content-Length and no Transfer-Encoding", method, headers)
 		}
 	}
 }
 
-func TestRequest_ID(t *testing.T) {
+func TestRequest_ClientAndUpstreamGetTheSameID(t *testing.T) {
 	t.Parallel()
 	received := make(chan http.Header, 1)
 	upstream := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
@@ -151,15 +151,15 @@ func TestRequest_ID(t *testing.T) {
 	} {
 		returned := g.get("/", headers...).Header.Values(middleware.HeaderRequestID)
 		if len(returned) != 1 || uuid.Validate(returned[0]) != nil || headers != nil && returned[0] != id {
-			t.Errorf("%s: the client received %q", name, returned)
+			t.Errorf("%s: the client got request IDs %q, want one UUID (its own, if it sent one)", name, returned)
 		}
 		forwarded := receive(t, received, name)
 		if ids := forwarded.Values(middleware.HeaderRequestID); len(ids) != 1 || ids[0] != returned[0] || len(forwarded["X_volcano_request_id"]) > 0 {
-			t.Errorf("%s: the upstream received %v", name, forwarded)
+			t.Errorf("%s: the upstream got headers %v, want only the request ID that the client got", name, forwarded)
 		}
 	}
 	if response := g.get("/", middleware.HeaderRequestID+": abc"); response.StatusCode != http.StatusBadRequest || len(received) > 0 {
-		t.Errorf("invalid: status %d, %d requests forwarded", response.StatusCode, len(received))
+		t.Errorf("invalid request ID: got status %d with %d requests forwarded, want 400 and none", response.StatusCode, len(received))
 	}
 }
 
@@ -179,11 +179,11 @@ func TestRequest_TrailersAreDropped(t *testing.T) {
 		name, _, _ := strings.Cut(trailer, ":")
 		response := g.do("POST / HTTP/1.1\r\nHost: x\r\nTrailer: " + name + "\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n" + trailer + "\r\n\r\n")
 		if response.StatusCode != http.StatusOK {
-			t.Errorf("%q: status %d, %s", trailer, response.StatusCode, response.body)
+			t.Errorf("trailer %q: got status %d and body %s, want 200", trailer, response.StatusCode, response.body)
 			continue
 		}
 		if got := receive(t, requests, trailer); strings.Contains(got, "spoofed") || strings.Contains(got, "Trailer") || !strings.HasSuffix(got, "1\r\na\r\n0\r\n\r\n") {
-			t.Errorf("%q was forwarded:\n%s", trailer, got)
+			t.Errorf("trailer %q: want the body forwarded without it, got:\n%s", trailer, got)
 		}
 	}
 }

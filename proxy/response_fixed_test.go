@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-func TestFixedHeaders_ReplaceThoseOfTheAPI(t *testing.T) {
+func TestFixedHeaders_ReplaceAPIHeaders(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
 		w.Header()["Server"] = []string{"old/1.0"}
@@ -75,7 +75,7 @@ func TestFixedHeaders_RemoveInterimHeadersAndTrailers(t *testing.T) {
 	}
 }
 
-func TestFixedHeaders_ReachAWebSocket(t *testing.T) {
+func TestFixedHeaders_AreAddedToWebSocketHandshake(t *testing.T) {
 	t.Parallel()
 	upstream, _ := startWebSocketUpstream(t)
 	g := startGateway(t, upstream)

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestResponse_ErrorSaysWhatIsInvalidWithoutQuotingValues(t *testing.T) {
+func TestResponse_ParseErrorExplainsWithoutQuotingValues(t *testing.T) {
 	const (
 		ok      = "HTTP/1.1 200 OK\r\n"
 		chunked = "Transfer-Encoding: chunked\r\n"

@@ -14,10 +14,10 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-func TestResponse_KeepAlive(t *testing.T) {
+func TestResponse_KeepsClientConnectionAlive(t *testing.T) {
 	t.Parallel()
 	upstream := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body) // an error shows in the response
+		body, _ := io.ReadAll(r.Body) // a failure would show up in the response
 		switch r.URL.Path {
 		case "/204":
 			w.WriteHeader(http.StatusNoContent)
@@ -55,7 +55,7 @@ func TestResponse_KeepAlive(t *testing.T) {
 		t.Run(fmt.Sprintf("pipelined %t", pipelined), func(t *testing.T) {
 			client := startGateway(t, upstream).connect()
 			if pipelined {
-				go io.WriteString(client, strings.Join(texts, "")) //nolint:errcheck // a response would be missing
+				go io.WriteString(client, strings.Join(texts, "")) //nolint:errcheck // a failure would show up as a missing response
 			}
 			for i, r := range requests {
 				if !pipelined {
@@ -63,20 +63,21 @@ func TestResponse_KeepAlive(t *testing.T) {
 				}
 				response := client.read(r.method)
 				if response.StatusCode != r.status || response.body != r.want || response.err != nil || response.Close {
-					t.Fatalf("%s %s: status %d, %.100q, %v", r.method, r.path, response.StatusCode, response.body, response.err)
+					t.Fatalf("%s %s: got status %d, body %.100q and error %v; want %d, %.100q and an open connection",
+						r.method, r.path, response.StatusCode, response.body, response.err, r.status, r.want)
 				}
 				if r.path == "/304" && response.Header.Get("Etag") != "x" {
-					t.Errorf("304: headers %v", response.Header)
+					t.Errorf("304 response: got headers %v, want Etag: x", response.Header)
 				}
 				if r.method == http.MethodHead && r.path == "/a" && response.ContentLength != int64(len("HEAD/a ")) {
-					t.Errorf("HEAD: length %d", response.ContentLength)
+					t.Errorf("HEAD /a: got Content-Length %d, want %d", response.ContentLength, len("HEAD/a "))
 				}
 			}
 		})
 	}
 }
 
-func TestResponse_HTTP10Client(t *testing.T) {
+func TestResponse_IsNotChunkedForHTTP10Client(t *testing.T) {
 	t.Parallel()
 	upstream := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(w, "part one, ")
@@ -90,13 +91,13 @@ func TestResponse_HTTP10Client(t *testing.T) {
 		for _, header := range []string{"", "Connection: keep-alive\r\n"} {
 			response := g.do("GET " + path + " HTTP/1.0\r\n" + header + "\r\n")
 			if response.body != "part one, part two" || response.err != nil || len(response.TransferEncoding) > 0 || len(response.Header.Values(middleware.HeaderRequestID)) != 1 {
-				t.Errorf("%s %q: %q, %v, %v", path, header, response.body, response.err, response.Header)
+				t.Errorf("GET %s with %q: got body %q, error %v and headers %v, want the whole body unchunked and one request ID", path, header, response.body, response.err, response.Header)
 			}
 		}
 	}
 }
 
-func TestResponse_Trailers(t *testing.T) {
+func TestResponse_ForwardsTrailers(t *testing.T) {
 	t.Parallel()
 	upstream := startUpstream(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Trailer", "X-Sum, X-Absent, Content-Type, "+middleware.HeaderRequestID)
@@ -107,17 +108,17 @@ func TestResponse_Trailers(t *testing.T) {
 	})
 	response := startGateway(t, upstream).get("/")
 	if response.body != "body" || response.err != nil || response.Trailer.Get("X-Sum") != "42" {
-		t.Errorf("%q, %v, trailers %v", response.body, response.err, response.Trailer)
+		t.Errorf("got body %q, error %v and trailers %v, want the whole body and X-Sum: 42", response.body, response.err, response.Trailer)
 	}
 	if response.Trailer.Get("X-Unannounced") != "yes" {
 		t.Errorf("an unannounced trailer was lost: %v", response.Trailer)
 	}
 	if response.Header.Get("X-Sum") != "" || len(response.Header.Values(middleware.HeaderRequestID)) != 1 {
-		t.Errorf("headers %v", response.Header)
+		t.Errorf("got headers %v, want one request ID and no X-Sum", response.Header)
 	}
 }
 
-func TestResponse_EarlyHints(t *testing.T) {
+func TestResponse_ForwardsEarlyHints(t *testing.T) {
 	t.Parallel()
 	respond := make(chan struct{})
 	g := startGateway(t, startRawUpstream(t, func(conn net.Conn) {
@@ -132,21 +133,21 @@ func TestResponse_EarlyHints(t *testing.T) {
 	client := g.connect()
 	client.write("GET /first HTTP/1.1\r\nHost: x\r\n\r\nGET / HTTP/1.1\r\nHost: x\r\n\r\n")
 	if first := client.read(http.MethodGet); first.StatusCode != http.StatusOK {
-		t.Errorf("first response: status %d", first.StatusCode)
+		t.Errorf("first response: got status %d, want 200", first.StatusCode)
 	}
 	if got, want := readHead(client.r), "HTTP/1.1 103 Early Hints\r\nLink: </a.css>\r\n\r\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("early hints: got %q, want %q", got, want)
 	}
 	close(respond)
 	if last := client.read(http.MethodGet); last.StatusCode != http.StatusOK {
-		t.Errorf("last response: status %d", last.StatusCode)
+		t.Errorf("last response: got status %d, want 200", last.StatusCode)
 	}
 	if old := g.do("GET / HTTP/1.0\r\n\r\n"); old.StatusCode != http.StatusOK {
-		t.Errorf("HTTP/1.0: status %d", old.StatusCode)
+		t.Errorf("HTTP/1.0 request: got status %d, want 200 without early hints", old.StatusCode)
 	}
 }
 
-func TestResponse_UpgradeRequired(t *testing.T) {
+func TestResponse_426KeepsUpgradeHeaders(t *testing.T) {
 	t.Parallel()
 	upstream := startUpstream(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Connection", "Upgrade")
@@ -155,27 +156,27 @@ func TestResponse_UpgradeRequired(t *testing.T) {
 	})
 	response := startGateway(t, upstream).get("/")
 	if response.StatusCode != http.StatusUpgradeRequired || response.Header.Get("Upgrade") != "TLS/1.2, HTTP/1.1" || response.Header.Get("Connection") != "Upgrade" {
-		t.Errorf("status %d, %v", response.StatusCode, response.Header)
+		t.Errorf("got status %d and headers %v, want 426 with the upstream's Upgrade and Connection headers", response.StatusCode, response.Header)
 	}
 }
 
-// The server could send the response together with the next one. But the client may need it before
-// it can finish the next request.
+// The server could batch a response with the next one, but the client may need the first response before it can finish
+// sending the next request.
 func TestResponse_DoesNotWaitForTheNextRequest(t *testing.T) {
 	t.Parallel()
 	client := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) { _, _ = io.Copy(w, r.Body) })).connect()
 	client.write("GET / HTTP/1.1\r\nHost: x\r\n\r\nPOST / HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\n")
 	if first := client.read(http.MethodGet); first.StatusCode != http.StatusOK {
-		t.Errorf("status %d", first.StatusCode)
+		t.Errorf("first request: got status %d, want 200", first.StatusCode)
 	}
 	client.write("abc")
 	if second := client.read(http.MethodPost); second.body != "abc" {
-		t.Errorf("status %d, %q", second.StatusCode, second.body)
+		t.Errorf("second request: got status %d and body %q, want abc", second.StatusCode, second.body)
 	}
 }
 
-// Which of these errors the client gets depends only on what the upstream sends, or doesn't send.
-func TestResponse_UpstreamErrors(t *testing.T) {
+// The error that the client gets depends only on what the upstream does or doesn't send.
+func TestResponse_UpstreamErrorsBecome502(t *testing.T) {
 	t.Parallel()
 	const (
 		unsent    = "was not sent"
@@ -209,10 +210,10 @@ func TestResponse_UpstreamErrors(t *testing.T) {
 			t.Parallel()
 			response := startGateway(t, c.upstream).get("/secret-path?q=secret-query", "X-Secret: secret-header")
 			if response.StatusCode != http.StatusBadGateway || response.problem().Code != middleware.CodeUpstream || !strings.Contains(response.problem().Text, c.want) {
-				t.Errorf("status %d, %s, want %q", response.StatusCode, response.body, c.want)
+				t.Errorf("got status %d and body %s, want 502 with %q", response.StatusCode, response.body, c.want)
 			}
 			if strings.Contains(response.body, "secret") || response.Header.Get("Content-Type") != "application/json" || len(response.Header.Values(middleware.HeaderRequestID)) != 1 {
-				t.Errorf("body %s, headers %v", response.body, response.Header)
+				t.Errorf("got body %s and headers %v, want JSON with one request ID and no secrets", response.body, response.Header)
 			}
 		})
 	}
@@ -239,18 +240,18 @@ func TestResponse_TruncatedBodyNeverLooksComplete(t *testing.T) {
 				}))
 				response := g.do(request)
 				if response.err == nil && response.StatusCode == http.StatusOK {
-					t.Errorf("%d bytes look complete: %v", len(response.body), response.Header)
+					t.Errorf("a response truncated after %d bytes looks complete; headers: %v", len(response.body), response.Header)
 				}
 			})
 		}
 	}
 }
 
-// The system reports a reset only once. If it's the upload that learns of it, the body must not look
-// complete to the download.
+// The operating system reports a reset only once. Even if the upload is the side that sees it, the download must not
+// treat the response body as complete.
 func TestResponse_ResetDuringUploadNeverLooksComplete(t *testing.T) {
 	t.Parallel()
-	const moment = 100 * time.Millisecond // if it's too short, the test proves less
+	const moment = 100 * time.Millisecond // too short a delay only weakens the test
 	reset := make(chan struct{})
 	g := startGateway(t, startRawUpstream(t, func(conn net.Conn) {
 		readHead(bufio.NewReader(conn))
@@ -266,12 +267,12 @@ func TestResponse_ResetDuringUploadNeverLooksComplete(t *testing.T) {
 	c.write("body")
 	time.Sleep(moment)
 	if response := c.read("PUT"); response.err == nil && response.StatusCode == http.StatusOK {
-		t.Errorf("%d bytes look complete: %v", len(response.body), response.Header)
+		t.Errorf("a response reset after %d bytes looks complete; headers: %v", len(response.body), response.Header)
 	}
 }
 
-// The body comes a moment later than the headers, which fill the buffer that they're read into.
-func TestResponse_HeadersFillTheBuffer(t *testing.T) {
+// The headers fill the read buffer, and the body arrives a moment later.
+func TestResponse_BodyArrivesAfterHeadersFillTheBuffer(t *testing.T) {
 	t.Parallel()
 	for _, size := range []int{16<<10 - 1, 16 << 10, 64 << 10} {
 		head := "HTTP/1.1 200 OK\r\nContent-Length: 3\r\nX-Fill: "
@@ -279,11 +280,11 @@ func TestResponse_HeadersFillTheBuffer(t *testing.T) {
 		g := startGateway(t, startRawUpstream(t, func(conn net.Conn) {
 			readHead(bufio.NewReader(conn))
 			_, _ = io.WriteString(conn, head)
-			time.Sleep(50 * time.Millisecond) // if it's too short, the test proves less
+			time.Sleep(50 * time.Millisecond) // too short a delay only weakens the test
 			_, _ = io.WriteString(conn, "abc")
 		}))
 		if response := g.get("/"); response.StatusCode != http.StatusOK || response.body != "abc" {
-			t.Errorf("%d bytes: status %d, %.200q, %v", size, response.StatusCode, response.body, response.err)
+			t.Errorf("%d-byte head: got status %d, body %.200q and error %v, want 200 and abc", size, response.StatusCode, response.body, response.err)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestVary_NamesTheKeyHeader(t *testing.T) {
+func TestVary_IncludesTheKeyHeader(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) { w.Header()["Vary"] = r.Header["Send"] }))
 	g.setPolicy("routes: {/: {auth: optional}, /rest: {auth: optional, key_header: X_Api-Key}}")

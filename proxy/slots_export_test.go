@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/proxy/internal/slots"
 )
 
-// Waiting returns the number of requests that wait for any slot.
+// Waiting returns the number of requests queued for a slot of any kind.
 func (p *Proxy) Waiting() (n int) {
 	for _, s := range p.routes().services {
 		for _, ofKind := range s.slots {
@@ -19,7 +19,7 @@ func (p *Proxy) Waiting() (n int) {
 	return n
 }
 
-// StopWatching stops the supervisor and the checks of streams, so that a test decides when clients are checked.
+// StopWatching stops the supervisor and the periodic stream checks, so that the test controls when clients are checked.
 func (p *Proxy) StopWatching() {
 	p.closed <- struct{}{}
 	p.closed <- struct{}{}
@@ -33,7 +33,7 @@ func (p *Proxy) CheckClients() {
 	}
 }
 
-// NewestOutcome returns a function that says what has become of the newest exchange, also after its end.
+// NewestOutcome returns a function that reports the newest exchange's slot outcome, even after the exchange has ended.
 func (p *Proxy) NewestOutcome() func() slots.Outcome {
 	var newest *exchange
 	for _, x := range p.exchanges.startedBefore(time.Now()) {
@@ -44,5 +44,5 @@ func (p *Proxy) NewestOutcome() func() slots.Outcome {
 	return newest.outcome
 }
 
-// LongWait is the constant of that name.
+// LongWait exports longWait.
 const LongWait = longWait

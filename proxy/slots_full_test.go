@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestShortage_IsLoggedOnceAMinuteAndShownForFive(t *testing.T) {
+func TestSlotShortage_IsLoggedOncePerMinuteAndShownForFiveMinutes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := &testkit.Log{}
 		p := &Proxy{Logger: slog.New(slog.NewTextHandler(log, nil))}
@@ -22,12 +22,12 @@ func TestShortage_IsLoggedOnceAMinuteAndShownForFive(t *testing.T) {
 		}
 		x.warnAboutSlots(kindUpload)
 		if log.Count("GATEWAY_UPSTREAM_MAX_CONNS") != 2 || log.Count("GATEWAY_UPSTREAM_MAX_UPLOADS") != 1 {
-			t.Errorf("after 90 seconds without slots for requests, and one upload, the log has %s; want two lines and one", log)
+			t.Errorf("after a 90-second request slot shortage and one upload shortage: got log %s, want 2 request warnings and 1 upload warning", log)
 		}
 
 		time.Sleep(shortageWarningTTL - time.Second)
 		if got := p.Warnings(); len(got) != 1 || !strings.Contains(got[0], "GATEWAY_UPSTREAM_MAX_UPLOADS") {
-			t.Errorf("five minutes after the last request, the warnings are %q, want only that about uploads", got)
+			t.Errorf("five minutes after the last request, the warnings are %q, want only the one about uploads", got)
 		}
 	})
 }

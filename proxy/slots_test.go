@@ -21,12 +21,12 @@ import (
 
 func withCapacityOfOne(s *configs.Settings) { s.UpstreamCapacity = 1 }
 
-// requestText returns a request without a body. line is its method and path.
+// requestText returns a raw request head. The line argument holds the method and path.
 func requestText(line string, headers ...string) string {
 	return line + " HTTP/1.1\r\nHost: x\r\n" + strings.Join(append(headers, ""), "\r\n") + "\r\n"
 }
 
-func (g *gateway) untilWaiting(n int) {
+func (g *gateway) awaitQueued(n int) {
 	g.t.Helper()
 	testkit.Eventually(g.t, fmt.Sprint(n, " requests wait for a slot"), func() bool { return g.proxy.Waiting() == n })
 }
@@ -44,11 +44,11 @@ func TestCapacity_IsHeldUntilTheResponseEnds(t *testing.T) {
 	})
 
 	for name, request := range map[string]string{
-		"download":                    requestText("GET /download"),
-		"upload":                      requestText("POST /download", "Content-Length: 9000") + strings.Repeat("x", 9000),
-		"streamed answer":             requestText("POST /events", accept),
-		"unannounced streamed answer": requestText("POST /events"),
-		"only asks for events":        requestText("GET /download", accept),
+		"download":                      requestText("GET /download"),
+		"upload":                        requestText("POST /download", "Content-Length: 9000") + strings.Repeat("x", 9000),
+		"streamed response":             requestText("POST /events", accept),
+		"unannounced streamed response": requestText("POST /events"),
+		"only asks for events":          requestText("GET /download", accept),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -58,7 +58,7 @@ func TestCapacity_IsHeldUntilTheResponseEnds(t *testing.T) {
 			readHead(holder.r)
 
 			next.write(requestText("GET /"))
-			g.untilWaiting(1)
+			g.awaitQueued(1)
 
 			_ = holder.Close()
 			next.read(http.MethodGet).want(t, "the request that waited", "")
@@ -77,18 +77,18 @@ func TestCapacity_IsNotHeldBySubscriptions(t *testing.T) {
 	g.openWebSocket()
 	g.openWebSocket()
 
-	// These wait for a slot of their own kind.
+	// These wait for an event stream slot and a WebSocket slot, respectively.
 	g.connect().write(requestText("GET /events", "Accept: text/event-stream"))
 	g.connect().write(webSocketRequest)
-	g.untilWaiting(2)
+	g.awaitQueued(2)
 
 	if used := g.proxy.Slots()["capacity"]().Used; used != 0 {
-		t.Errorf("only subscriptions are open or wait, and they use %d slots of the capacity, want none", used)
+		t.Errorf("with only subscriptions open or queued: got %d capacity slots in use, want 0", used)
 	}
 }
 
-// Otherwise a few answers that wait for the slots of long ones would stop all other requests.
-func TestCapacity_IsNotHeldWhileAnAnswerWaitsForItsStreamSlot(t *testing.T) {
+// If it were held, a few requests queued behind long streamed responses would block all other requests.
+func TestCapacity_IsNotHeldWhileWaitingForAStreamSlot(t *testing.T) {
 	t.Parallel()
 	const accept = "Accept: text/event-stream"
 	g := startGateway(t, startUpstream(t, serveEvents), func(s *configs.Settings) {
@@ -97,19 +97,19 @@ func TestCapacity_IsNotHeldWhileAnAnswerWaitsForItsStreamSlot(t *testing.T) {
 	})
 	capacity := g.proxy.Slots()["capacity"]
 
-	first, answer := g.connect(), g.connect()
+	first, second := g.connect(), g.connect()
 	first.write(requestText("POST /events", accept))
 	readHead(first.r)
-	answer.write(requestText("POST /events", accept))
-	g.untilWaiting(1)
+	second.write(requestText("POST /events", accept))
+	g.awaitQueued(1)
 
 	if used := capacity().Used; used != 1 {
-		t.Fatalf("an answer waits for the slot of another, and %d slots of the capacity are in use, want 1", used)
+		t.Fatalf("with one streamed response queued behind another: got %d capacity slots in use, want 1", used)
 	}
 
 	_ = first.Close()
-	readHead(answer.r)
-	testkit.Eventually(t, "the answer that has begun holds one slot of the capacity", func() bool { return capacity().Used == 1 })
+	readHead(second.r)
+	testkit.Eventually(t, "the second streamed response holds one capacity slot", func() bool { return capacity().Used == 1 })
 }
 
 func TestCapacity_IsMeasuredOnlyIfSet(t *testing.T) {
@@ -123,7 +123,7 @@ func TestCapacity_IsMeasuredOnlyIfSet(t *testing.T) {
 	g.openEvents("POST", "Accept: */*")
 	waiter := g.connect()
 	waiter.write(requestText("GET /"))
-	g.untilWaiting(1)
+	g.awaitQueued(1)
 	_ = waiter.Close()
 
 	measure := g.proxy.Slots()["capacity"]
@@ -137,7 +137,7 @@ func TestCapacity_IsMeasuredOnlyIfSet(t *testing.T) {
 type busyGateway struct {
 	*gateway
 	free      func()       // frees the slot
-	forwarded atomic.Int64 // number of further requests that have reached the upstream
+	forwarded atomic.Int64 // number of requests that reached the upstream, other than the one holding the slot
 }
 
 func startBusyGateway(t *testing.T, handle http.HandlerFunc, options ...func(*configs.Settings)) *busyGateway {
@@ -165,13 +165,13 @@ func startBusyGateway(t *testing.T, handle http.HandlerFunc, options ...func(*co
 	return g
 }
 
-// queue sends a request, and returns when it waits for the slot.
+// queue sends a request and returns once it is waiting for the slot.
 func (g *busyGateway) queue(request string) *client {
 	g.t.Helper()
 	before := g.proxy.Waiting()
 	c := g.connect()
 	c.write(request)
-	g.untilWaiting(before + 1)
+	g.awaitQueued(before + 1)
 	return c
 }
 
@@ -187,7 +187,7 @@ func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 	revoked := fmt.Sprintf("projects: {%s: {revoked_keys: [k]}}", project)
 	for name, c := range map[string]struct {
 		request       string
-		before, after string // policies
+		before, after string // policy before and after the request is queued
 		elapsed       time.Duration
 		status        int
 		text          string
@@ -235,7 +235,7 @@ func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 			g.free()
 
 			if r := waiter.read(http.MethodGet); r.StatusCode != c.status || !strings.Contains(r.body, c.text) {
-				t.Errorf("status %d, %s; want %d with %q", r.StatusCode, r.body, c.status, c.text)
+				t.Errorf("after the wait: got %d %s, want %d with %q", r.StatusCode, r.body, c.status, c.text)
 			}
 			if wasSent := g.forwarded.Load() > 0; wasSent != (c.status == http.StatusOK) {
 				t.Errorf("the upstream got the request: %t, want %t", wasSent, !wasSent)
@@ -283,10 +283,10 @@ func TestAfterAWait_RequestGoesToTheCurrentInstances(t *testing.T) {
 	holder.write(requestText("GET /a/hold"))
 	readHead(holder.r)
 
-	// The new upstream is busy too, so the request gives up its turn at the old one, and waits again.
+	// The new upstream is busy too, so the request gives up its slot at the old one and queues again.
 	g.free()
 	g.get("/").want(t, "a later request to the old upstream", "")
-	g.untilWaiting(1)
+	g.awaitQueued(1)
 
 	close(proceed)
 	waiter.read(http.MethodPost).want(t, "the request that waited", "/base/b "+upstreamSecret)
@@ -321,9 +321,9 @@ func TestAfterAWait_ClientIsCheckedAgain(t *testing.T) {
 	reset := func(c *net.TCPConn) { _ = c.SetLinger(0); _ = c.Close() }
 
 	for name, c := range map[string]struct {
-		atOnce, inTheEnd func(*net.TCPConn)
-		isChecked        bool // true if the supervisor checks the client in between
-		want             int64
+		beforeWait, afterWait func(*net.TCPConn)
+		isChecked             bool // true if the supervisor checks the client in between
+		want                  int64
 	}{
 		"closed":                            {nothing, closeAll, true, 0},
 		"reset":                             {reset, nothing, false, 0},
@@ -335,15 +335,15 @@ func TestAfterAWait_ClientIsCheckedAgain(t *testing.T) {
 			g := startBusyGateway(t, serveEvents, withMaxConns(1))
 			conn, _ := g.queue(requestText("GET /")).Conn.(*net.TCPConn)
 
-			c.atOnce(conn)
+			c.beforeWait(conn)
 			time.Sleep(proxy.LongWait)
 			if c.isChecked {
 				g.proxy.CheckClients()
 			}
-			c.inTheEnd(conn)
+			c.afterWait(conn)
 			g.free()
 
-			g.untilWaiting(0)
+			g.awaitQueued(0)
 			testkit.Eventually(t, "the slot is free", func() bool { return g.proxy.Slots()["request"]().Used == 0 })
 			if got := g.forwarded.Load(); got != c.want {
 				t.Errorf("the upstream got %d requests, want %d", got, c.want)
@@ -352,13 +352,13 @@ func TestAfterAWait_ClientIsCheckedAgain(t *testing.T) {
 	}
 }
 
-func TestOverload_ReportsWhatBecameOfASlot(t *testing.T) {
+func TestOverload_ReportsSlotOutcome(t *testing.T) {
 	t.Parallel()
 	fail := func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 
 	for name, c := range map[string]struct {
 		handle     http.HandlerFunc
-		leaves     string // when the client leaves: before or during the response, or never
+		leaves     string // when the client disconnects: "before" or "during" the response, or "never"
 		supervised bool
 		want       slots.Outcome
 	}{
@@ -378,7 +378,7 @@ func TestOverload_ReportsWhatBecameOfASlot(t *testing.T) {
 			waiter := g.queue(requestText("POST /"))
 			outcome := g.proxy.NewestOutcome()
 			if got := outcome(); got != slots.Unused {
-				t.Errorf("the request still waits, and its outcome is %d, want %d", got, slots.Unused)
+				t.Errorf("queued request: got outcome %d, want %d", got, slots.Unused)
 			}
 
 			g.free()
@@ -399,7 +399,7 @@ func TestOverload_ReportsWhatBecameOfASlot(t *testing.T) {
 				return g.proxy.Slots()["capacity"]().Used == 0
 			})
 			if got := outcome(); got != c.want {
-				t.Errorf("the outcome is %d, want %d", got, c.want)
+				t.Errorf("finished request: got outcome %d, want %d", got, c.want)
 			}
 		})
 	}

@@ -14,7 +14,7 @@ import (
 // hang is a handler that never responds.
 func hang(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 
-func TestRouteTimeout_ReplacesTheSetting(t *testing.T) {
+func TestRouteTimeout_OverridesTheGlobalSetting(t *testing.T) {
 	t.Parallel()
 	proceed := make(chan struct{})
 	g := startGateway(t, startUpstream(t, func(_ http.ResponseWriter, r *http.Request) {
@@ -53,18 +53,18 @@ func TestRouteTimeout_MarksAHangingInstanceAsFailing(t *testing.T) {
 
 	testkit.Eventually(t, "the hanging instance is failing", func() bool {
 		client := g.connect()
-		defer client.Close() //nolint:errcheck // has responded
+		defer client.Close() //nolint:errcheck // the response has been read
 		client.write(requestText("GET /"))
 
 		if receive(t, hangs, "the request at an instance") {
-			g.proxy.PassResponseTimeouts()
+			g.proxy.ExpireResponseTimeouts()
 		}
 		client.read(http.MethodGet)
 		return g.proxy.Instances()[0].State == "failing"
 	})
 }
 
-func TestRouteTimeout_CountsAgainstTheQueueUnlessItIsShort(t *testing.T) {
+func TestRouteTimeout_CountsAsLostRequestUnlessShort(t *testing.T) {
 	t.Parallel()
 	for routes, want := range map[string]slots.Outcome{
 		"/a: {timeout: 1s}":                   slots.Unused,
@@ -77,7 +77,7 @@ func TestRouteTimeout_CountsAgainstTheQueueUnlessItIsShort(t *testing.T) {
 			waiter := g.queue(requestText("GET /a"))
 			outcome := g.proxy.NewestOutcome()
 
-			g.setPolicy("routes: {/: {timeout: 1h}}") // the request keeps the timeout that it has arrived with
+			g.setPolicy("routes: {/: {timeout: 1h}}") // the request keeps the timeout it had on arrival
 			g.free()
 			testkit.Eventually(t, "the request is sent", func() bool { return g.forwarded.Load() == 1 })
 			testkit.Eventually(t, "the request times out", func() bool {
@@ -87,7 +87,7 @@ func TestRouteTimeout_CountsAgainstTheQueueUnlessItIsShort(t *testing.T) {
 
 			waiter.read(http.MethodGet).want(t, "the request that waited", "504")
 			if got := outcome(); got != want {
-				t.Errorf("the outcome is %d, want %d", got, want)
+				t.Errorf("timed-out request: got outcome %d, want %d", got, want)
 			}
 		})
 	}

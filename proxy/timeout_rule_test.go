@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-func TestRouteTimeout_CountsAgainstAnInstanceUnlessItIsShort(t *testing.T) {
+func TestRouteTimeout_CountsAsInstanceFailureUnlessShort(t *testing.T) {
 	for name, c := range map[string]struct{ routes, want string }{
 		"shorter than the setting":    {"/a: {upstream: BOTH, timeout: 20s}, /b: {upstream: BOTH}", upstream.Up},
 		"shorter than that of /":      {"/: {upstream: BOTH, timeout: 25s}, /a: {upstream: BOTH, timeout: 20s}", upstream.Up},
@@ -24,7 +24,7 @@ func TestRouteTimeout_CountsAgainstAnInstanceUnlessItIsShort(t *testing.T) {
 		for fault, accepts := range map[string]bool{"no response": true, "no connection": false} {
 			test := func(t *testing.T) {
 				p := newProxyWithRoutes(t, strings.ReplaceAll(c.routes, "BOTH", `["http://127.0.0.1:1", "http://127.0.0.1:2"]`))
-				for range 6 { // the instances take turns, and three failures are enough
+				for range 6 { // requests alternate between the instances, and three failures are enough
 					timeOutAt(p, "127.0.0.1:1", accepts)
 				}
 
@@ -50,8 +50,8 @@ func newProxyWithRoutes(t *testing.T, routes string) *Proxy {
 	return p
 }
 
-// timeOutAt simulates a request for /a that times out if it goes to the hanging instance. accepts says whether that
-// instance still accepts connections.
+// timeOutAt simulates a request for /a that times out if it goes to the hanging instance. The accepts argument controls
+// whether that instance still accepts connections.
 func timeOutAt(p *Proxy, hanging string, accepts bool) {
 	routes := p.routes()
 	r := &routes.all[routes.table.Covering("/a").Index]

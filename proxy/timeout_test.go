@@ -24,7 +24,7 @@ func withMaxConns(n int) func(*configs.Settings) {
 	return func(s *configs.Settings) { s.UpstreamMaxConns = n }
 }
 
-func TestResponseTimeout(t *testing.T) {
+func TestResponseTimeout_Returns504(t *testing.T) {
 	t.Parallel()
 	silent := startRawUpstream(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
 	for name, upstream := range map[string]string{
@@ -33,7 +33,7 @@ func TestResponseTimeout(t *testing.T) {
 	} {
 		response := startGateway(t, upstream, withTimeout(100*time.Millisecond)).get("/")
 		if response.StatusCode != http.StatusGatewayTimeout || response.problem().Code != middleware.CodeUpstreamTimeout || !strings.Contains(response.body, "may have processed") {
-			t.Errorf("%s: status %d, %s", name, response.StatusCode, response.body)
+			t.Errorf("%s: got status %d and body %s, want a 504 saying that the upstream may have processed the request", name, response.StatusCode, response.body)
 		}
 	}
 }
@@ -56,7 +56,7 @@ func TestResponseTimeout_DoesNotLimitTransfers(t *testing.T) {
 		t.Parallel()
 		for _, length := range []string{"", "3"} {
 			if response := g.get("/slow/" + length); response.body != "end" || response.err != nil {
-				t.Errorf("length %q: status %d, %q, %v", length, response.StatusCode, response.body, response.err)
+				t.Errorf("length %q: got status %d, body %q and error %v, want the body \"end\"", length, response.StatusCode, response.body, response.err)
 			}
 		}
 	})
@@ -67,7 +67,7 @@ func TestResponseTimeout_DoesNotLimitTransfers(t *testing.T) {
 		time.Sleep(pause)
 		client.write("2\r\nin\r\n0\r\n\r\n")
 		if response := client.read(http.MethodPost); response.body != "begin" || response.err != nil {
-			t.Errorf("status %d, %q, %v", response.StatusCode, response.body, response.err)
+			t.Errorf("got status %d, body %q and error %v, want the body \"begin\"", response.StatusCode, response.body, response.err)
 		}
 	})
 	t.Run("WebSocket", func(t *testing.T) {
@@ -79,7 +79,7 @@ func TestResponseTimeout_DoesNotLimitTransfers(t *testing.T) {
 	})
 }
 
-func TestIdleTimeout_StalledClient(t *testing.T) {
+func TestIdleTimeout_EndsStalledClientRequest(t *testing.T) {
 	t.Parallel()
 	upload := func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) }
 	respondFirst := func(w http.ResponseWriter, r *http.Request) {
@@ -90,15 +90,15 @@ func TestIdleTimeout_StalledClient(t *testing.T) {
 	for name, c := range map[string]struct {
 		request string
 		handle  http.HandlerFunc
-		status  int // 0: the connection is closed
+		status  int // expected status, or 0 if the connection is just closed
 	}{
-		"upload":                     {"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\nabc", upload, http.StatusRequestTimeout},
-		"chunked upload":             {"POST / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n", upload, http.StatusRequestTimeout},
-		"download":                   {"GET /length HTTP/1.1\r\nHost: x\r\n\r\n", writeForever, 0},
-		"download of unknown length": {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", writeForever, 0},
-		"HTTP/1.0 download":          {"GET / HTTP/1.0\r\nHost: x\r\n\r\n", writeForever, 0},
-		"upload after the response":  {"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\nabc", respondFirst, 0},
-		"the same with HTTP/1.0":     {"POST / HTTP/1.0\r\nHost: x\r\nContent-Length: 100000\r\n\r\nabc", respondFirst, 0},
+		"upload":                             {"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\nabc", upload, http.StatusRequestTimeout},
+		"chunked upload":                     {"POST / HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n", upload, http.StatusRequestTimeout},
+		"download":                           {"GET /length HTTP/1.1\r\nHost: x\r\n\r\n", writeForever, 0},
+		"download of unknown length":         {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", writeForever, 0},
+		"HTTP/1.0 download":                  {"GET / HTTP/1.0\r\nHost: x\r\n\r\n", writeForever, 0},
+		"upload after the response":          {"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\nabc", respondFirst, 0},
+		"HTTP/1.0 upload after the response": {"POST / HTTP/1.0\r\nHost: x\r\nContent-Length: 100000\r\n\r\nabc", respondFirst, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -116,13 +116,13 @@ func TestIdleTimeout_StalledClient(t *testing.T) {
 				return
 			}
 			if response := client.read(http.MethodPost); response.StatusCode != c.status || response.problem().Code != middleware.CodeRequestTimeout {
-				t.Errorf("status %d, %s", response.StatusCode, response.body)
+				t.Errorf("stalled upload: got status %d and body %s, want %d", response.StatusCode, response.body, c.status)
 			}
 		})
 	}
 }
 
-func TestIdleTimeout_QuietUpstream(t *testing.T) {
+func TestIdleTimeout_DoesNotApplyToQuietUpstream(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, "event")
@@ -131,7 +131,7 @@ func TestIdleTimeout_QuietUpstream(t *testing.T) {
 	}))
 	g.proxy.SetBodyIdleTimeout(shortTimeout)
 	if response := g.get("/"); response.body != "event" || response.err != nil {
-		t.Errorf("%q, %v", response.body, response.err)
+		t.Errorf("quiet upstream: got body %q and error %v, want \"event\" and a clean end", response.body, response.err)
 	}
 }
 
@@ -157,7 +157,7 @@ func TestDisconnect_EndsTheRequest(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		request string
-		handle  http.HandlerFunc // then it waits until the client has left
+		handle  http.HandlerFunc // runs before the upstream waits for the disconnect
 	}{
 		"before the response":        {"GET / HTTP/1.1\r\nHost: x\r\n\r\n", wait},
 		"after a small upload":       {"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc", read},
@@ -196,7 +196,7 @@ func TestDisconnect_EndsTheRequest(t *testing.T) {
 	}
 }
 
-func TestHalfClosed_StillGetsTheResponse(t *testing.T) {
+func TestHalfClose_ClientStillGetsTheResponse(t *testing.T) {
 	t.Parallel()
 	for _, request := range []string{
 		"GET / HTTP/1.1\r\nHost: x\r\n\r\n", "GET /stream HTTP/1.1\r\nHost: x\r\n\r\n", "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc",
@@ -215,25 +215,25 @@ func TestHalfClosed_StillGetsTheResponse(t *testing.T) {
 			client := startGateway(t, upstream).connect()
 			client.write(request)
 			if half, ok := client.Conn.(*net.TCPConn); !ok || half.CloseWrite() != nil {
-				t.Fatal("can't close one direction")
+				t.Fatal("can't half-close the connection")
 			}
 			close(closed)
 			if response := client.read(http.MethodGet); response.body != "response" || response.err != nil {
-				t.Errorf("status %d, %q, %v", response.StatusCode, response.body, response.err)
+				t.Errorf("after a half-close: got status %d, body %q and error %v, want the body \"response\"", response.StatusCode, response.body, response.err)
 			}
 		})
 	}
 }
 
-func TestMaxConns_OthersWaitTheirTurn(t *testing.T) {
+func TestMaxConns_ExcessRequestsWait(t *testing.T) {
 	t.Parallel()
 	const limit, clients = 2, 8
 	var active atomic.Int64
 	upstream := startUpstream(t, func(http.ResponseWriter, *http.Request) {
 		if n := active.Add(1); n > limit {
-			t.Errorf("%d requests at a time", n)
+			t.Errorf("the upstream got %d concurrent requests, want at most %d", n, limit)
 		}
-		time.Sleep(10 * time.Millisecond) // for more to arrive
+		time.Sleep(10 * time.Millisecond) // give more requests time to arrive
 		active.Add(-1)
 	})
 	g := startGateway(t, upstream, withMaxConns(limit))
@@ -243,14 +243,14 @@ func TestMaxConns_OthersWaitTheirTurn(t *testing.T) {
 		client.write("GET / HTTP/1.1\r\nHost: x\r\n\r\n")
 		all.Go(func() {
 			if r, err := http.ReadResponse(client.r, nil); err != nil || r.StatusCode != http.StatusOK {
-				t.Errorf("%v, %v", r, err)
+				t.Errorf("queued request: got response %v and error %v, want 200", r, err)
 			}
 		})
 	}
 	all.Wait()
 }
 
-func TestMaxConns_Timeout(t *testing.T) {
+func TestMaxConns_QueuedRequestTimesOut(t *testing.T) {
 	t.Parallel()
 	upstream := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/endless" {
@@ -267,6 +267,6 @@ func TestMaxConns_Timeout(t *testing.T) {
 	})
 	response := g.get("/")
 	if response.StatusCode != http.StatusGatewayTimeout || response.problem().Code != middleware.CodeUpstreamTimeout || !strings.Contains(response.body, "was not sent") {
-		t.Errorf("status %d, %s", response.StatusCode, response.body)
+		t.Errorf("queued request: got status %d and body %s, want a 504 saying that it was not sent", response.StatusCode, response.body)
 	}
 }

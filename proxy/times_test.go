@@ -15,8 +15,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// These tests check only that a part has at least the time that was spent in it. The parts add up to the duration, so
-// that time can't be in another part too.
+// These tests check only a lower bound for each phase of a request. The phases add up to the total duration, so the
+// same time can't also be counted in another phase.
 const (
 	delay   = 30 * time.Millisecond
 	delayMS = 30
@@ -26,7 +26,7 @@ func withAudit(s *configs.Settings) { s.AuditForwarded = configs.AuditAll }
 
 func respondSlowly(http.ResponseWriter, *http.Request) { time.Sleep(delay) }
 
-// lastEvent returns the event of the latest response.
+// lastEvent returns the most recent audit event.
 func (g *gateway) lastEvent() *audit.Entry {
 	g.t.Helper()
 	lines := g.audit.Recent()
@@ -39,7 +39,7 @@ func (g *gateway) lastEvent() *audit.Entry {
 
 func overheadMS(e *audit.Entry) float64 { return e.DurationMS - e.UpstreamMS - e.QueueMS }
 
-func TestTimes_OfQueueAndUpstream(t *testing.T) {
+func TestTimes_RecordsQueueAndUpstreamTime(t *testing.T) {
 	t.Parallel()
 	g := startBusyGateway(t, respondSlowly, withCapacityOfOne, withAudit)
 
@@ -48,11 +48,11 @@ func TestTimes_OfQueueAndUpstream(t *testing.T) {
 	g.free()
 	waiter.read(http.MethodGet)
 	if e := g.lastEvent(); e.QueueMS < delayMS || e.UpstreamMS < delayMS || overheadMS(e) < 0 || e.UserAgent != "sdk/1" {
-		t.Errorf("after %v in the queue, and as long at the API, the event is %s", delay, e.Line)
+		t.Errorf("after %v each in the queue and at the API: got event %s, want both times and the user agent recorded", delay, e.Line)
 	}
 }
 
-func TestTimes_StoreIsOverheadAndTheBodyIsUpstream(t *testing.T) {
+func TestTimes_StoreCountsAsOverheadAndBodyWaitAsUpstream(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(http.ResponseWriter, *http.Request) {}), withAudit)
 	g.store.decide = func() (store.Decision, error) {
@@ -70,11 +70,11 @@ func TestTimes_StoreIsOverheadAndTheBodyIsUpstream(t *testing.T) {
 	c.read(http.MethodPost)
 
 	if e := g.lastEvent(); overheadMS(e) < 2*delayMS || e.UpstreamMS < delayMS || e.QueueMS != 0 {
-		t.Errorf("after twice %v in the store, and once that wait for the body, the event is %s", delay, e.Line)
+		t.Errorf("after two store calls and a body wait of %v each: got event %s, want the calls as overhead and the wait as upstream time", delay, e.Line)
 	}
 }
 
-func TestEvent_NamesOnlyAnInstanceThatWasTried(t *testing.T) {
+func TestEvent_RecordsInstanceOnlyIfItWasTried(t *testing.T) {
 	t.Parallel()
 	dead := redistest.FreeAddr(t)
 	g := startGateway(t, "http://"+dead, withAudit)

@@ -38,7 +38,7 @@ func TestTrustedHeaders_OnlyListedOnesPass(t *testing.T) {
 			}
 		}
 		if strings.Join(got, " ") != want {
-			t.Errorf("got %v, want %s", got, want)
+			t.Errorf("the upstream got headers %v, want %s", got, want)
 		}
 	}
 }
@@ -49,12 +49,12 @@ func TestTrustedHeaders_ClientCannotRemoveThemWithConnection(t *testing.T) {
 	for _, option := range []func(*configs.Settings){trusting("127.0.0.0/8"), trusting("127.0.0.0/8", "X-Real-IP")} {
 		startGateway(t, upstream, option).get("/", "Connection: X-Real-IP, X-Hop", "X-Real-IP: a", "X-Hop: a")
 		if _, headers := parseHead(receive(t, heads, "the request")); headers["x-real-ip"] == nil || headers["x-hop"] != nil {
-			t.Errorf("got %v", headers)
+			t.Errorf("the upstream got headers %v, want X-Real-IP but not X-Hop", headers)
 		}
 	}
 }
 
-func TestForwarded_RepeatedValuesCountIfTheyAgree(t *testing.T) {
+func TestForwarded_RepeatedValuesAreUsedOnlyIfTheyAgree(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
 	g := startGateway(t, upstream, trusting("127.0.0.0/8", "X-Forwarded-For"))
@@ -71,7 +71,7 @@ func TestForwarded_RepeatedValuesCountIfTheyAgree(t *testing.T) {
 	}
 }
 
-func TestInstances_OneThatFailsGetsFewRequests(t *testing.T) {
+func TestInstances_FailingInstanceGetsFewRequests(t *testing.T) {
 	t.Parallel()
 	var failed atomic.Int64
 	failing := startUpstream(t, func(w http.ResponseWriter, _ *http.Request) {
@@ -88,11 +88,11 @@ func TestInstances_OneThatFailsGetsFewRequests(t *testing.T) {
 		return g.proxy.Instances()[1].State == "failing"
 	})
 	if state := g.proxy.Instances()[0].State; state != "up" || failed.Load() != 3 {
-		t.Errorf("after %d failures in %d requests, the other one is %s", failed.Load(), requests, state)
+		t.Errorf("got %d failures in %d requests with the healthy instance %s, want 3 failures and that instance up", failed.Load(), requests, state)
 	}
 }
 
-func TestInstances_OneThatClosesNewConnectionsIsSkipped(t *testing.T) {
+func TestInstances_InstanceThatClosesNewConnectionsIsSkipped(t *testing.T) {
 	t.Parallel()
 	for method, want := range map[string]int{"GET": http.StatusNotFound, "POST": http.StatusBadGateway} {
 		var arrived atomic.Int64
@@ -109,7 +109,7 @@ func TestInstances_OneThatClosesNewConnectionsIsSkipped(t *testing.T) {
 			return arrived.Load() > 0
 		})
 		if state := g.proxy.Instances()[1].State; status != want || state != "unreachable" {
-			t.Errorf("%s: status %d, want %d; the instance is %s", method, status, want, state)
+			t.Errorf("%s: got status %d, want %d; got instance state %s, want unreachable", method, status, want, state)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-func TestMaxBody_RefusesADeclaredLengthBeforeTheBody(t *testing.T) {
+func TestMaxBody_RefusesOversizedContentLengthBeforeReadingBody(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
 	g := startGateway(t, upstream)
@@ -30,7 +30,7 @@ func TestMaxBody_RefusesADeclaredLengthBeforeTheBody(t *testing.T) {
 	}
 }
 
-// The API never sees the end of a body that got 413, nor more than the limit, and it gets every other body whole.
+// If a body is refused with 413, the API never sees its end or more bytes than the limit. Any other body arrives intact.
 func TestMaxBody_EndsAChunkedBodyAtTheLimit(t *testing.T) {
 	t.Parallel()
 	type received struct {

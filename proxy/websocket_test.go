@@ -23,10 +23,10 @@ const webSocketRequest = "GET /chat HTTP/1.1\r\nHost: x\r\nConnection: keep-aliv
 
 const webSocketResponse = "HTTP/1.1 101 Switching Protocols\r\nUpgrade: WebSocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: x\r\nX-Volcano-Request-Id: y\r\n\r\n" + hello
 
-const hello = "\x81\x05hello" // a frame
+const hello = "\x81\x05hello" // a WebSocket text frame
 
-// startWebSocketUpstream starts an upstream that says hello and then echoes each byte. ended gets a
-// value when a WebSocket has closed.
+// startWebSocketUpstream starts an upstream that sends the hello frame and then echoes every byte. The ended channel
+// receives a value each time a WebSocket closes.
 func startWebSocketUpstream(t *testing.T) (upstream string, ended chan struct{}) {
 	ended = make(chan struct{}, 100)
 	return startRawUpstream(t, func(conn net.Conn) {
@@ -43,7 +43,7 @@ func startWebSocketUpstream(t *testing.T) (upstream string, ended chan struct{})
 	}), ended
 }
 
-// openWebSocket returns a client that has read hello.
+// openWebSocket opens a WebSocket and reads the upstream's hello frame.
 func (g *gateway) openWebSocket(headers ...string) *client {
 	g.t.Helper()
 	client := g.connect()
@@ -56,37 +56,37 @@ func (c *client) wantWebSocket() {
 	c.t.Helper()
 	line, headers := parseHead(readHead(c.r))
 	if id := headers["x-volcano-request-id"]; !strings.HasPrefix(line, "HTTP/1.1 101 ") || len(headers["sec-websocket-accept"]) != 1 || len(id) != 1 || id[0] == "y" {
-		c.t.Fatalf("got %q, %v", line, headers)
+		c.t.Fatalf("WebSocket handshake: got %q with headers %v, want 101 with Sec-WebSocket-Accept and the gateway's request ID", line, headers)
 	}
 	c.want(hello)
 }
 
-// want reads this text.
+// want checks that the next bytes on the connection are text.
 func (c *client) want(text string) {
 	c.t.Helper()
 	got := make([]byte, len(text))
 	if _, err := io.ReadFull(c.r, got); err != nil || string(got) != text {
-		c.t.Errorf("got %.100q, %v, want %.100q", got, err, text)
+		c.t.Errorf("reading from the connection: got %.100q and error %v, want %.100q", got, err, text)
 	}
 }
 
 func (c *client) wantEcho(text string) {
 	c.t.Helper()
-	go io.WriteString(c, text) //nolint:errcheck // the echo would be missing
+	go io.WriteString(c, text) //nolint:errcheck // a failure would show up as a missing echo
 	c.want(text)
 }
 
-func TestWebSocket_Echo(t *testing.T) {
+func TestWebSocket_RelaysDataBothWays(t *testing.T) {
 	t.Parallel()
 	const connections = 20
 	upstream, ended := startWebSocketUpstream(t)
 	g := startGateway(t, upstream, withMaxConns(connections))
-	for range 2 { // the second time they need the connections of the first
+	for range 2 { // the second round needs the connections that the first one released
 		var all sync.WaitGroup
 		for range connections {
 			client := g.openWebSocket()
 			all.Go(func() {
-				defer client.Close() //nolint:errcheck // the upstream sees it
+				defer client.Close() //nolint:errcheck // a failure would show up at the upstream
 				for n := range 5 {
 					client.wantEcho(strings.Repeat(string(rune('a'+n)), 1+n*5000))
 				}
@@ -99,7 +99,7 @@ func TestWebSocket_Echo(t *testing.T) {
 	}
 }
 
-func TestWebSocket_IsTheOnlyUpgrade(t *testing.T) {
+func TestWebSocket_OtherUpgradesAreNotForwarded(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
 	g := startGateway(t, upstream)
@@ -116,26 +116,26 @@ func TestWebSocket_IsTheOnlyUpgrade(t *testing.T) {
 	}
 }
 
-func TestWebSocket_UpstreamRefuses(t *testing.T) {
+func TestWebSocket_UpstreamRefusalReachesClient(t *testing.T) {
 	t.Parallel()
 	upstream := startUpstream(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) })
 	if response := startGateway(t, upstream).do(webSocketRequest); response.StatusCode != http.StatusForbidden {
-		t.Errorf("status %d", response.StatusCode)
+		t.Errorf("refused handshake: got status %d, want 403", response.StatusCode)
 	}
 }
 
-func TestWebSocket_UpstreamCloses(t *testing.T) {
+func TestWebSocket_UpstreamCloseReachesClient(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startRawUpstream(t, func(conn net.Conn) {
 		readHead(bufio.NewReader(conn))
 		_, _ = io.WriteString(conn, webSocketResponse+"bye")
 	}))
 	if rest, err := io.ReadAll(g.openWebSocket().r); err != nil || string(rest) != "bye" {
-		t.Errorf("got %q, %v", rest, err)
+		t.Errorf("reading until the upstream closes: got %q and error %v, want \"bye\"", rest, err)
 	}
 }
 
-func TestWebSocket_UpstreamStopsReading(t *testing.T) {
+func TestWebSocket_ClosesWhenUpstreamStopsReading(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startRawUpstream(t, func(conn net.Conn) {
 		readHead(bufio.NewReader(conn))
@@ -145,14 +145,14 @@ func TestWebSocket_UpstreamStopsReading(t *testing.T) {
 	g.proxy.SetBodyIdleTimeout(100 * time.Millisecond)
 	client := g.openWebSocket()
 	for message := make([]byte, 1<<20); ; {
-		if _, err := client.Write(message); err != nil { // all buffers are full, and then the gateway closes the connection
+		if _, err := client.Write(message); err != nil { // blocks once the buffers fill, until the gateway closes the connection
 			break
 		}
 	}
 	g.openWebSocket() // the first connection to the upstream is free again
 }
 
-func TestDrain(t *testing.T) {
+func TestDrain_ClosesWebSocketsAndLetsResponsesFinish(t *testing.T) {
 	t.Parallel()
 	finish := make(chan struct{})
 	upstream := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
@@ -162,7 +162,7 @@ func TestDrain(t *testing.T) {
 				t.Error(err)
 				return
 			}
-			defer conn.Close() //nolint:errcheck // the client sees it
+			defer conn.Close() //nolint:errcheck // a failure would show up at the client
 			_, _ = io.WriteString(conn, webSocketResponse)
 			_, _ = io.Copy(io.Discard, conn)
 			return
@@ -182,7 +182,7 @@ func TestDrain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer response.Body.Close() //nolint:errcheck // read to its end
+		defer response.Body.Close() //nolint:errcheck // the body is read in full
 		streams[version] = response
 	}
 
@@ -191,23 +191,23 @@ func TestDrain(t *testing.T) {
 	drained := make(chan struct{})
 	go func() { g.proxy.Drain(ctx); close(drained) }()
 	socket.want("\x88\x1e\x03\xe9the gateway is shutting down")
-	if rest, err := io.ReadAll(socket.r); err != nil || len(rest) > 0 { // the client doesn't respond
-		t.Errorf("then the WebSocket got %q, %v", rest, err)
+	if rest, err := io.ReadAll(socket.r); err != nil || len(rest) > 0 { // the client never replies to the close frame
+		t.Errorf("after the close frame: got %q and error %v, want a clean end", rest, err)
 	}
 	late.write(webSocketRequest)
 	if _, err := io.Copy(io.Discard, late.r); err != nil && !strings.Contains(err.Error(), "reset") {
-		t.Errorf("a WebSocket opened after that: %v", err)
+		t.Errorf("WebSocket opened during the drain: got error %v, want it closed or reset", err)
 	}
 	close(finish)
 	for version, response := range streams {
 		if body, err := io.ReadAll(response.Body); err != nil || string(body) != "begin, end" {
-			t.Errorf("HTTP/%s: got %q, %v", version, body, err)
+			t.Errorf("HTTP/%s response during the drain: got %q and error %v, want the whole body", version, body, err)
 		}
 	}
 	receive(t, drained, "the end of Drain")
 }
 
-func TestWebSocket_EndsWithItsCredential(t *testing.T) {
+func TestWebSocket_ClosesWhenCredentialIsNoLongerValid(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	for name, c := range map[string]struct {
@@ -237,15 +237,15 @@ func TestWebSocket_EndsWithItsCredential(t *testing.T) {
 			socket.want(c.want)
 			receive(t, ended, "the end of the WebSocket at the upstream")
 			if rest, err := io.ReadAll(socket.r); err != nil || len(rest) > 0 {
-				t.Errorf("then the client got %q, %v", rest, err)
+				t.Errorf("after the close frame: got %q and error %v, want a clean end", rest, err)
 			}
 			anonymous.wantEcho("still open")
 		})
 	}
 }
 
-// A client that doesn't read can't delay what the gateway does for others.
-func TestWebSocket_ClientNeverReads(t *testing.T) {
+// A client that doesn't read must not delay the gateway's work for other clients.
+func TestWebSocket_StalledClientsDoNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	const clients = 20
 	ended := make(chan struct{}, clients)
@@ -261,7 +261,7 @@ func TestWebSocket_ClientNeverReads(t *testing.T) {
 				return
 			}
 		}
-	}), withTimeout(5*shortTimeout)) // a busy machine needs more than one for all WebSockets
+	}), withTimeout(5*shortTimeout)) // a busy machine needs more than one shortTimeout for all the WebSockets
 	project := uuid.New()
 	credential := newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project})
 	for range clients {
@@ -273,14 +273,14 @@ func TestWebSocket_ClientNeverReads(t *testing.T) {
 	}
 	g.policy.Store(current)
 	if response := g.get("/silent"); response.StatusCode != http.StatusGatewayTimeout {
-		t.Errorf("status %d", response.StatusCode)
+		t.Errorf("request to a silent upstream: got status %d, want 504", response.StatusCode)
 	}
 	for range clients {
 		receive(t, ended, "the end of a WebSocket at the upstream")
 	}
 }
 
-func TestWebSocket_SuspendedProject(t *testing.T) {
+func TestWebSocket_IsRefusedForSuspendedProject(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
 	suspended, err := policy.Parse("policy.yaml", []byte("projects:\n  "+project.String()+": {suspended: true}\n"))
@@ -291,15 +291,15 @@ func TestWebSocket_SuspendedProject(t *testing.T) {
 	g := startGateway(t, upstream, func(s *configs.Settings) { s.Policy = suspended })
 	bearer := "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project})
 	if response := g.get("/", bearer); response.StatusCode != http.StatusOK {
-		t.Errorf("a request gets status %d", response.StatusCode)
+		t.Errorf("ordinary request: got status %d, want 200", response.StatusCode)
 	}
 	if response := g.get("/", bearer, "Connection: Upgrade", "Upgrade: websocket"); response.StatusCode != http.StatusForbidden || response.problem().Code != middleware.CodeForbidden {
-		t.Errorf("a WebSocket gets status %d, %s", response.StatusCode, response.body)
+		t.Errorf("WebSocket: got status %d and body %s, want 403", response.StatusCode, response.body)
 	}
 }
 
-// The server reuses what it kept for a hijacked connection, so the gateway must not use it any more.
-func TestDrain_WebSocketsThatHaveJustClosed(t *testing.T) {
+// The server recycles a hijacked connection's state once it closes, so the gateway must not touch that state afterward.
+func TestDrain_HandlesWebSocketsClosingConcurrently(t *testing.T) {
 	t.Parallel()
 	upstream, ended := startWebSocketUpstream(t)
 	g := startGateway(t, upstream)
@@ -321,16 +321,16 @@ func TestDrain_WebSocketsThatHaveJustClosed(t *testing.T) {
 	for range sockets {
 		receive(t, ended, "the end of a WebSocket at the upstream")
 	}
-	g.openWebSocket().wantEcho("\x82\x01x") // in memory that the closed ones have used
+	g.openWebSocket().wantEcho("\x82\x01x") // reuses memory from the closed WebSockets
 }
 
-func TestDrain_WebSocketThatWasIdle(t *testing.T) {
+func TestDrain_SendsCloseFrameToIdleWebSocket(t *testing.T) {
 	t.Parallel()
 	upstream, _ := startWebSocketUpstream(t)
 	g := startGateway(t, upstream)
 	socket := g.openWebSocket()
 	socket.wantEcho("\x82\x01x")
-	g.proxy.PassWriteDeadlines()
+	g.proxy.ExpireWriteDeadlines()
 	go g.proxy.Drain(t.Context())
 	socket.want("\x88\x1e\x03\xe9the gateway is shutting down")
 }
