@@ -21,7 +21,7 @@ var identityHeaders = []string{proxy.HeaderProjectID, proxy.HeaderRole, proxy.He
 
 var restrictionHeaders = []string{proxy.HeaderPermissions, proxy.HeaderExpires, proxy.HeaderSuspended, proxy.HeaderIssuer}
 
-// spoofedHeaders returns header lines that claim an identity, in every spelling that some upstream treats as the real
+// spoofedHeaders returns header lines that claim an identity, using spellings that some upstreams treat as the real
 // header name.
 func spoofedHeaders() []string {
 	var lines []string

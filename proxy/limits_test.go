@@ -31,7 +31,7 @@ func (g *gateway) connectFrom(address string) *client {
 	return newClient(g.t, conn)
 }
 
-// Stalled clients far outnumber the slots. They connect first from one address, then from several.
+// Stalled clients far outnumber the slots. They share one address in one subtest and use several in the other.
 func TestLimits_StalledClientsLeaveSlotsForOthers(t *testing.T) {
 	t.Parallel()
 	const limit, silent = 24, 60

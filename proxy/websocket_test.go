@@ -61,7 +61,7 @@ func (c *client) wantWebSocket() {
 	c.want(hello)
 }
 
-// want checks that the next bytes on the connection are text.
+// want checks that the next bytes on the connection match text.
 func (c *client) want(text string) {
 	c.t.Helper()
 	got := make([]byte, len(text))

@@ -79,7 +79,7 @@ func TestRiskyRange_RiskyRequestsGoLast(t *testing.T) {
 	})
 }
 
-func TestRiskyRange_AppliesOnlyToClientWithBacklog(t *testing.T) {
+func TestRiskyRange_ClientWithBacklogWidensOnlyItsOwnRange(t *testing.T) {
 	withOneSlot(t, func(t *testing.T, s *oneSlot) {
 		s.waste(9, 9, 9) // a second client would make this range apply to everyone
 		s.send(1, 9*time.Second, "wasted")

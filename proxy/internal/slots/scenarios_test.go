@@ -13,7 +13,7 @@ import (
 // These scenarios evaluate the algorithm only by what clients receive. A time without a unit is a multiple of the API's
 // service time.
 
-var seed = flag.Uint64("seed", 1, "seed of the simulated scenes")
+var seed = flag.Uint64("seed", 1, "seed of the simulated scenarios")
 
 // crowd is a scenario in which clients send more requests than the API can serve.
 type crowd struct {
