@@ -14,12 +14,12 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// second is in microseconds. In these tests, expiries are whole seconds.
+// second is one second in microseconds. These tests give expiry times in whole seconds.
 const second = 1_000_000
 
 var (
 	owner     = uuid.UUID{1}
-	elsewhere = uuid.UUID{2} // a project on the primary "other"; all others are on ""
+	elsewhere = uuid.UUID{2} // the only project on primary "other"; the rest are on primary ""
 )
 
 func newLedger(limit int) *Ledger {
@@ -34,7 +34,7 @@ func release(key string, fence, expires int64) Change {
 	return Change{store.LockID{Key: key}, Version{Fence: fence, Expires: expires * 1000}}
 }
 
-// at returns the receipt of a command in epoch 1.
+// at returns the Origin of a command that ran at the given time in epoch 1.
 func at(microseconds int64) Origin { return Origin{Epoch: 1, At: microseconds} }
 
 func wantDue(t *testing.T, l *Ledger, now int64, want string) []DueChange {
@@ -49,7 +49,7 @@ func wantDue(t *testing.T, l *Ledger, now int64, want string) []DueChange {
 		}
 	}
 	if slices.Sort(got); strings.Join(got, ", ") != want {
-		t.Errorf("due: %q, want %q", got, want)
+		t.Errorf("changes to restore: got %q, want %q", got, want)
 	}
 	return due
 }
@@ -62,7 +62,7 @@ func wantKeys(t *testing.T, l *Ledger, forgotten uint64, keys ...string) {
 	}
 	stats := l.Stats()
 	if slices.Sort(got); !slices.Equal(got, keys) || stats.Size != len(keys) || stats.Forgotten != forgotten {
-		t.Errorf("has %v and %+v, want %v and %d forgotten", got, stats, keys, forgotten)
+		t.Errorf("the ledger has keys %v and stats %+v, want keys %v and %d forgotten", got, stats, keys, forgotten)
 	}
 }
 
@@ -72,15 +72,15 @@ func TestAcknowledge_KeepsTheNewestVersion(t *testing.T) {
 		firstAt, thenAt int64
 		want            string
 	}{
-		"next lease":                     {lease("a", 5, 60), lease("a", 6, 30), 2, 1, "a 6 until 30"},
-		"earlier lease":                  {lease("a", 6, 30), lease("a", 5, 60), 1, 2, "a 6 until 30"},
-		"lease after a release":          {release("a", 5, 60), lease("a", 6, 30), 1, 2, "a 6 until 30"},
-		"renewal that shortens":          {lease("a", 5, 60), lease("a", 5, 30), 1, 2, "a 5 until 30"},
-		"the same, at the same time":     {lease("a", 5, 60), lease("a", 5, 30), 1, 1, "a 5 until 30"},
-		"earlier renewal":                {lease("a", 5, 60), lease("a", 5, 30), 2, 1, "a 5 until 60"},
-		"renewal after a clock was back": {lease("a", 5, 30), lease("a", 5, 60), 2, 1, "a 5 until 60"},
-		"release after a clock was back": {lease("a", 5, 60), release("a", 5, 60), 2, 1, "a released 5"},
-		"renewal of a released lease":    {release("a", 5, 30), lease("a", 5, 60), 1, 2, "a released 5"},
+		"next lease":                    {lease("a", 5, 60), lease("a", 6, 30), 2, 1, "a 6 until 30"},
+		"earlier lease":                 {lease("a", 6, 30), lease("a", 5, 60), 1, 2, "a 6 until 30"},
+		"lease after a release":         {release("a", 5, 60), lease("a", 6, 30), 1, 2, "a 6 until 30"},
+		"renewal that shortens":         {lease("a", 5, 60), lease("a", 5, 30), 1, 2, "a 5 until 30"},
+		"shortened at the same instant": {lease("a", 5, 60), lease("a", 5, 30), 1, 1, "a 5 until 30"},
+		"earlier renewal":               {lease("a", 5, 60), lease("a", 5, 30), 2, 1, "a 5 until 60"},
+		"renewal after clock went back": {lease("a", 5, 30), lease("a", 5, 60), 2, 1, "a 5 until 60"},
+		"release after clock went back": {lease("a", 5, 60), release("a", 5, 60), 2, 1, "a released 5"},
+		"renewal of a released lease":   {release("a", 5, 30), lease("a", 5, 60), 1, 2, "a released 5"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger(1)
@@ -102,7 +102,7 @@ func TestAcknowledge_LateRepliesCannotShortenTheLastRenewal(t *testing.T) {
 	wantDue(t, l, 0, "a 5 until 60")
 }
 
-func TestAcknowledge_KeepsTheTimeOfTheLaterOfTwoEqualRenewals(t *testing.T) {
+func TestAcknowledge_KeepsLaterTimestampOfIdenticalRenewals(t *testing.T) {
 	l := newLedger(1)
 	l.Acknowledge(at(20), lease("a", 5, 60))
 	l.Acknowledge(at(10), lease("a", 5, 60))
@@ -114,14 +114,14 @@ func TestAcknowledge_RefusesALateReply(t *testing.T) {
 	for name, c := range map[string]struct {
 		primary    string
 		epoch      Epoch
-		sentBefore bool // the review
+		sentBefore bool // the command was sent before Review ran
 		want       bool
 	}{
-		"all data was lost meanwhile":           {"", Epoch{ID: 2}, true, false},
-		"the old primary still responds":        {"", Epoch{2, map[int64]int64{1: 0}}, false, false},
-		"the command ran in the new epoch":      {"", Epoch{ID: 1}, true, true},
-		"the project has moved here since":      {"", Epoch{2, map[int64]int64{7: 9}}, false, true},
-		"another primary lost data in the time": {"other", Epoch{ID: 2}, true, true},
+		"all data was lost meanwhile":         {"", Epoch{ID: 2}, true, false},
+		"the old primary still responds":      {"", Epoch{2, map[int64]int64{1: 0}}, false, false},
+		"the command ran in the new epoch":    {"", Epoch{ID: 1}, true, true},
+		"the project has moved here since":    {"", Epoch{2, map[int64]int64{7: 9}}, false, true},
+		"another primary lost data meanwhile": {"other", Epoch{ID: 2}, true, true},
 	} {
 		l, r := newLedger(2), at(1)
 		r.Generation = l.Generation()
@@ -131,15 +131,15 @@ func TestAcknowledge_RefusesALateReply(t *testing.T) {
 		}
 		got := l.Acknowledge(r, release("job", 5, 60), lease("job.done", 6, 60))
 		if size := l.Stats().Size; got != c.want || size != map[bool]int{true: 2}[c.want] {
-			t.Errorf("%s: %t, and %d locks are remembered; want %t", name, got, size, c.want)
+			t.Errorf("%s: Acknowledge returned %t and recorded %d locks; want %t, with both locks recorded only if true", name, got, size, c.want)
 		}
 		if l.Retire(c.primary); len(l.latest) > 0 {
-			t.Errorf("%s: the epoch of a retired primary is kept", name)
+			t.Errorf("%s: the ledger still has the epoch of a retired primary", name)
 		}
 	}
 }
 
-func TestReview_PutsBackWhatMayBeLost(t *testing.T) {
+func TestReview_MarksPossiblyLostChangesForRestore(t *testing.T) {
 	const made, ended = 10, 61 * second
 	long, short := lease("a", 5, 60), lease("a", 8, 5)
 	intact := func(epoch, until int64) Epoch { return Epoch{9, map[int64]int64{epoch: until, 8: second}} }
@@ -150,22 +150,22 @@ func TestReview_PutsBackWhatMayBeLost(t *testing.T) {
 		want     string
 		anyLease bool
 	}{
-		"all data was lost":             {[]Change{long}, Epoch{ID: 9}, 0, "a 5 until 60", true},
-		"the same epoch":                {[]Change{long, release("b", 6, 60)}, Epoch{ID: 1}, 0, "", false},
-		"kept through a missed epoch":   {[]Change{long}, intact(1, made+1), 2 * second, "", false},
-		"made as the intact part ended": {[]Change{long}, intact(1, made), 0, "a 5 until 60", true},
-		"made in an unrelated epoch":    {[]Change{long}, intact(2, made+1), 0, "a 5 until 60", true},
-		"in the end of its grace":       {[]Change{long}, Epoch{ID: 9}, ended - 1, "a 5 until 60", true},
-		"after its grace":               {[]Change{long}, Epoch{ID: 9}, ended, "", false},
-		"lost release":                  {[]Change{release("a", 5, 60)}, Epoch{ID: 9}, 0, "a released 5", false},
-		"kept release":                  {[]Change{release("a", 5, 60)}, intact(1, made+1), 0, "a released 5", false},
-		"release that is over":          {[]Change{release("a", 5, 60)}, Epoch{ID: 9}, ended, "", false},
+		"all data was lost":              {[]Change{long}, Epoch{ID: 9}, 0, "a 5 until 60", true},
+		"the same epoch":                 {[]Change{long, release("b", 6, 60)}, Epoch{ID: 1}, 0, "", false},
+		"kept through a missed epoch":    {[]Change{long}, intact(1, made+1), 2 * second, "", false},
+		"written at the intact cutoff":   {[]Change{long}, intact(1, made), 0, "a 5 until 60", true},
+		"written in an unrelated epoch":  {[]Change{long}, intact(2, made+1), 0, "a 5 until 60", true},
+		"at the end of the grace period": {[]Change{long}, Epoch{ID: 9}, ended - 1, "a 5 until 60", true},
+		"after the grace period":         {[]Change{long}, Epoch{ID: 9}, ended, "", false},
+		"lost release":                   {[]Change{release("a", 5, 60)}, Epoch{ID: 9}, 0, "a released 5", false},
+		"kept release":                   {[]Change{release("a", 5, 60)}, intact(1, made+1), 0, "a released 5", false},
+		"release of an expired lease":    {[]Change{release("a", 5, 60)}, Epoch{ID: 9}, ended, "", false},
 		"lease among releases": {
 			[]Change{release("a", 5, 60), lease("b", 6, 60), release("c", 7, 60)}, Epoch{ID: 9}, 0, "a released 5, b 6 until 60, c released 7", true,
 		},
 		// Another gateway may remember the long lease, and must not bring it back.
 		"short lease has ended":         {[]Change{long, short}, Epoch{ID: 9}, 30 * second, "a released 7", false},
-		"the same, replies swapped":     {[]Change{short, long, lease("a", 6, 5)}, Epoch{ID: 9}, 30 * second, "a released 7", false},
+		"short lease ended, reordered":  {[]Change{short, long, lease("a", 6, 5)}, Epoch{ID: 9}, 30 * second, "a released 7", false},
 		"short lease is kept":           {[]Change{long, short}, intact(1, made+1), 2 * second, "a released 7", false},
 		"short lease was released":      {[]Change{long, short, release("a", 8, 5)}, Epoch{ID: 9}, 30 * second, "a released 8", false},
 		"long lease would have ended":   {[]Change{long, short}, Epoch{ID: 9}, ended, "", false},
@@ -175,7 +175,7 @@ func TestReview_PutsBackWhatMayBeLost(t *testing.T) {
 			l := newLedger(3)
 			l.Acknowledge(at(made), c.changes...)
 			if got := l.Review("", c.epoch, c.now); got != c.anyLease {
-				t.Errorf("reports %t, want %t", got, c.anyLease)
+				t.Errorf("Review returned %t, want %t", got, c.anyLease)
 			}
 			if due := wantDue(t, l, c.now, c.want); len(l.due) != len(due) {
 				t.Errorf("%d locks stay due, want %d", len(l.due), len(due))
@@ -200,20 +200,20 @@ func TestReview_LostLeaseStaysLostInTheNextEpoch(t *testing.T) {
 	wantDue(t, l, 0, "a 5 until 60")
 }
 
-func TestDue_WaitsForTheProjectsPrimary(t *testing.T) {
+func TestDue_ReturnsChangesOnlyForTheirOwnPrimary(t *testing.T) {
 	l := newLedger(1)
 	l.Acknowledge(at(1), lease("a", 5, 60))
 	l.Review("", Epoch{ID: 2}, 0)
 	if due := l.Due("other", 0); len(due) > 0 {
-		t.Errorf("another primary gets %v", due)
+		t.Errorf("Due for another primary: got %v, want nothing", due)
 	}
 	wantDue(t, l, 0, "a 5 until 60")
-	wantDue(t, l, 0, "a 5 until 60") // putting it back has failed
+	wantDue(t, l, 0, "a 5 until 60") // still due, as after a failed restore
 }
 
-func TestDue_KnowsWhichLocksAnotherGatewayRemembers(t *testing.T) {
+func TestDue_FlagsLocksSharedWithAnotherGateway(t *testing.T) {
 	renewal := lease("a", 5, 60)
-	renewal.Acquired = -1 // before the command, unlike a grant
+	renewal.Acquired = -1 // acquired before this command ran, so it isn't a grant
 
 	for name, c := range map[string]struct {
 		changes []Change
@@ -236,12 +236,12 @@ func TestDue_KnowsWhichLocksAnotherGatewayRemembers(t *testing.T) {
 	}
 }
 
-func TestRestored(t *testing.T) {
+func TestRestored_ClearsChangeUnlessLostOrSuperseded(t *testing.T) {
 	for name, c := range map[string]struct {
 		before, after func(*Ledger)
 		want          string
 	}{
-		"it's back":          {want: ""},
+		"restored":           {want: ""},
 		"kept in next epoch": {after: func(l *Ledger) { l.Review("", Epoch{3, map[int64]int64{2: 21}}, 0) }, want: ""},
 		"lost again":         {after: func(l *Ledger) { l.Review("", Epoch{3, map[int64]int64{2: 20}}, 0) }, want: "a 5 until 60"},
 		"reviewed meanwhile": {before: func(l *Ledger) { l.Review("", Epoch{ID: 3}, 0) }, want: "a 5 until 60"},
@@ -280,12 +280,12 @@ func TestStats_CountsWrites(t *testing.T) {
 	l.Acknowledge(at(1), lease("a", 5, 60))
 	l.Restored(nil, 2, 2)
 	if got := l.Stats().Writes; got != 2 {
-		t.Errorf("%d writes, want 2", got)
+		t.Errorf("Stats reports %d writes, want 2", got)
 	}
 }
 
-func TestLimit_DropsWhatMattersLeast(t *testing.T) {
-	for range 20 { // the order of a map is random
+func TestLimit_EvictsLeastNeededEntryFirst(t *testing.T) {
+	for range 20 { // map iteration order is random
 		l := newLedger(3)
 		l.Acknowledge(at(1), lease("a", 1, 50))
 		l.Acknowledge(at(2), lease("b", 1, 60))
@@ -311,15 +311,15 @@ func TestLimit_RemoteReleaseEvictsNoLease(t *testing.T) {
 	wantKeys(t, l, 0, "a", "d")
 }
 
-// A scan of all entries would drop the oldest every time, and hold up every request.
-func TestLimit_LooksAtASample(t *testing.T) {
+// Scanning all entries would always evict the oldest one, but it would slow down every request.
+func TestLimit_EvictsFromRandomSample(t *testing.T) {
 	const limit = 100 * evictionSample
 	l := newLedger(limit)
 	for i := range int64(limit + 20) {
 		l.Acknowledge(at(i), lease(fmt.Sprint(i), 1, 60))
 	}
 	if !slices.ContainsFunc(slices.Collect(maps.Values(l.entries)), func(e *entry) bool { return e.at < 20 }) {
-		t.Error("exactly the 20 oldest were dropped")
+		t.Error("exactly the 20 oldest entries were evicted, want a random sample to miss some of them")
 	}
 }
 
@@ -328,7 +328,7 @@ func TestSweep(t *testing.T) {
 	l.Acknowledge(at(1), lease("a", 1, 59), lease("b", 1, 60), lease("c", 1, 90), release("c", 2, 5))
 	l.Sweep(61*second - 1)
 	wantKeys(t, l, 0, "b", "c")
-	l.Sweep(71*second - 2) // too soon
+	l.Sweep(71*second - 2) // too soon after the previous sweep
 	wantKeys(t, l, 0, "b", "c")
 	l.Sweep(71*second - 1)
 	wantKeys(t, l, 0, "c")
@@ -337,7 +337,7 @@ func TestSweep(t *testing.T) {
 	wantKeys(t, l, 0, "c")
 }
 
-func TestAcknowledge_CopiesStringsAndSharesNames(t *testing.T) {
+func TestAcknowledge_CopiesStringsAndInternsHolderNames(t *testing.T) {
 	l, reply := newLedger(2), "a b cron-3"
 	for _, key := range []string{reply[:1], reply[2:3]} {
 		c := lease(key, 1, 60)
@@ -346,7 +346,7 @@ func TestAcknowledge_CopiesStringsAndSharesNames(t *testing.T) {
 	}
 	a, b := l.entries[store.LockID{Key: "a"}].Holder, l.entries[store.LockID{Key: "b"}].Holder
 	if a != "cron-3" || unsafe.StringData(a) != unsafe.StringData(b) || unsafe.StringData(a) == unsafe.StringData(reply[4:]) { //nolint:gosec // only compared
-		t.Errorf("the holders %q and %q aren't one copy", a, b)
+		t.Errorf("got holders %q and %q, want both to share one copy of cron-3 that doesn't point into the reply", a, b)
 	}
 	for lock := range l.entries {
 		if unsafe.StringData(lock.Key) == unsafe.StringData(reply) { //nolint:gosec // only compared
@@ -355,7 +355,7 @@ func TestAcknowledge_CopiesStringsAndSharesNames(t *testing.T) {
 	}
 }
 
-// BenchmarkLedger measures the size of a full ledger.
+// BenchmarkLedger measures the memory use of a full ledger.
 func BenchmarkLedger(b *testing.B) {
 	const locks = 200_000
 	heap := func() float64 {

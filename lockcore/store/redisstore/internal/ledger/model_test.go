@@ -12,11 +12,11 @@ import (
 )
 
 // TestModel_GatewaysThatSeeDifferentEpochs runs three gateways against a primary that restarts and loses data. Replies
-// are late, leases are shortened, gateways miss epochs, and the primary forgets some of its past. After each recovery,
-// every acknowledged lease has to be there, and no lease whose release was acknowledged.
+// arrive late, leases are shortened, gateways miss epochs, and the primary forgets some earlier epochs. After each
+// recovery, every acknowledged lease must exist, and no lease may exist whose release was acknowledged.
 func TestModel_GatewaysThatSeeDifferentEpochs(t *testing.T) {
 	for seed := range uint64(500) {
-		w := &world{t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 0)), now: second, ending: map[int64]bool{}, released: map[int64]bool{}}
+		w := &simulation{t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 0)), now: second, ending: map[int64]bool{}, released: map[int64]bool{}}
 		w.data = data{records: map[string]Version{}, epoch: Epoch{ID: 1}}
 		for range 3 {
 			w.gateways = append(w.gateways, &gateway{Ledger: newLedger(100), epoch: 1})
@@ -27,7 +27,7 @@ func TestModel_GatewaysThatSeeDifferentEpochs(t *testing.T) {
 	}
 }
 
-// data is what the primary has.
+// data is the state stored on the primary.
 type data struct {
 	records map[string]Version
 	epoch   Epoch
@@ -37,7 +37,7 @@ type data struct {
 type gateway struct {
 	*Ledger
 	epoch   int64
-	replies []reply // on their way
+	replies []reply // replies still in flight
 }
 
 type reply struct {
@@ -45,23 +45,23 @@ type reply struct {
 	Change
 }
 
-type world struct {
+type simulation struct {
 	t      *testing.T
 	seed   uint64
 	random *rand.Rand
 	now    int64
 
 	data
-	past     []data // what a restart can go back to
+	past     []data // earlier states that a restart can roll back to
 	gateways []*gateway
 
 	// What clients know. Fencing tokens are unique.
 	leases           []reply
-	ending, released map[int64]bool // a release was sent, or acknowledged
-	shortenings      []reply        // all that were sent
+	ending, released map[int64]bool // by fencing token: a release was sent (ending) or acknowledged (released)
+	shortenings      []reply        // every renewal sent that shortened a lease
 }
 
-func (w *world) step() {
+func (w *simulation) step() {
 	w.now += 1 + w.random.Int64N(second/2)
 	g := w.gateways[w.random.IntN(len(w.gateways))]
 	switch n := w.random.IntN(20); {
@@ -76,16 +76,16 @@ func (w *world) step() {
 	}
 }
 
-func (w *world) save() {
+func (w *simulation) save() {
 	before := w.data
 	before.records = maps.Clone(w.records)
 	w.past = append(w.past, before)
 }
 
-func (w *world) isHeld(v Version) bool { return !v.IsRelease() && !hasEnded(v.Expires, w.now) }
+func (w *simulation) isHeld(v Version) bool { return !v.IsRelease() && !hasEnded(v.Expires, w.now) }
 
 // decide acquires a free lock, or extends, shortens or releases a lease.
-func (w *world) decide(g *gateway) {
+func (w *simulation) decide(g *gateway) {
 	w.save()
 	key := []string{"a", "b", "c", "d"}[w.random.IntN(4)]
 	v := w.records[key]
@@ -109,7 +109,7 @@ func (w *world) decide(g *gateway) {
 const shortTTL = 3000 // in milliseconds
 
 // shorten renews a lease with a shorter TTL, and tells all gateways, as commit.lua does.
-func (w *world) shorten(key string, v Version) Version {
+func (w *simulation) shorten(key string, v Version) Version {
 	for _, g := range w.gateways {
 		g.NoteRemoteRelease(Change{store.LockID{Key: key}, Version{Fence: 1, Expires: v.Expires}})
 	}
@@ -120,8 +120,9 @@ func (w *world) shorten(key string, v Version) Version {
 	return v
 }
 
-// promised returns what a client can rely on: a later request may have shortened the lease, even without a reply.
-func (w *world) promised(r reply) Change {
+// guaranteed returns the lease that a client can rely on. A later request may have shortened it, even if that request's
+// reply never arrived.
+func (w *simulation) guaranteed(r reply) Change {
 	for _, later := range w.shortenings {
 		if later.Fence == r.Fence && later.At > r.At {
 			r.Expires = min(r.Expires, later.Expires)
@@ -130,7 +131,7 @@ func (w *world) promised(r reply) Change {
 	return r.Change
 }
 
-func (w *world) deliver(g *gateway) {
+func (w *simulation) deliver(g *gateway) {
 	if len(g.replies) == 0 {
 		return
 	}
@@ -146,8 +147,8 @@ func (w *world) deliver(g *gateway) {
 	}
 }
 
-// check does what a watcher does.
-func (w *world) check(g *gateway) {
+// check simulates one check by a gateway's watcher.
+func (w *simulation) check(g *gateway) {
 	w.save()
 	w.checked = w.now
 	if g.epoch != w.epoch.ID {
@@ -156,7 +157,7 @@ func (w *world) check(g *gateway) {
 	}
 	w.now++
 	if w.random.IntN(2) == 0 {
-		w.save() // the check may survive without what follows
+		w.save() // a restart may keep the check but lose the restore that follows
 	}
 	due := g.Due("", w.now)
 	for _, d := range due {
@@ -166,7 +167,7 @@ func (w *world) check(g *gateway) {
 	g.Sweep(w.now)
 }
 
-// merge is merge.lua.
+// merge mirrors merge.lua.
 func merge(found, v Version) Version {
 	extends := !found.IsRelease() && (v.IsRelease() || v.Expires > found.Expires)
 	if v.Fence > found.Fence || v.Fence == found.Fence && extends {
@@ -175,8 +176,8 @@ func merge(found, v Version) Version {
 	return found
 }
 
-// recover starts some epochs, each of which only some gateways see. All of them see the last.
-func (w *world) recover() {
+// recover restarts the primary one to three times. Each gateway may miss any of the new epochs except the last.
+func (w *simulation) recover() {
 	for range 1 + w.random.IntN(3) {
 		w.restart()
 		for _, g := range w.gateways {
@@ -191,12 +192,12 @@ func (w *world) recover() {
 	for _, i := range w.random.Perm(len(w.gateways)) {
 		w.check(w.gateways[i])
 	}
-	w.judge()
+	w.checkInvariants()
 	w.save()
-	maps.DeleteFunc(w.records, func(_ string, v Version) bool { return v.IsRelease() }) // they expire
+	maps.DeleteFunc(w.records, func(_ string, v Version) bool { return v.IsRelease() }) // release records expire
 }
 
-func (w *world) restart() {
+func (w *simulation) restart() {
 	switch n := w.random.IntN(5); {
 	case n == 0:
 		w.data = data{records: map[string]Version{}}
@@ -207,7 +208,7 @@ func (w *world) restart() {
 		w.past = w.past[:kept]
 	}
 	intact := map[int64]int64{}
-	if w.random.IntN(3) > 0 { // older gateways keep no lineage
+	if w.random.IntN(3) > 0 { // otherwise, act like an older gateway, which keeps no lineage
 		maps.Copy(intact, w.epoch.Intact)
 	}
 	if w.epoch.ID != 0 {
@@ -218,9 +219,9 @@ func (w *world) restart() {
 	w.checked = w.now
 }
 
-func (w *world) judge() {
+func (w *simulation) checkInvariants() {
 	for _, r := range w.leases {
-		l := w.promised(r)
+		l := w.guaranteed(r)
 		found := w.records[l.Lock.Key]
 		isThere := found.Fence == l.Fence && !found.IsRelease() && found.Expires >= l.Expires
 		if w.isHeld(l.Version) && !w.ending[l.Fence] && !isThere {
