@@ -10,9 +10,9 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-const timeout = 10 * time.Second // enough on a busy machine
+const timeout = 10 * time.Second // long enough for a busy machine
 
-// After a timeout, the system must not deliver the command later.
+// Once a command has timed out, the operating system must not deliver it late.
 func TestDialer_ClosingDropsUndeliveredData(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -25,11 +25,11 @@ func TestDialer_ClosingDropsUndeliveredData(t *testing.T) {
 	defer server.Close() //nolint:errcheck // nothing to lose
 	must(t, c.Close())
 	if _, err := server.Read(make([]byte, 1)); !errors.Is(err, syscall.ECONNRESET) {
-		t.Errorf("got %v, want a reset", err)
+		t.Errorf("server read after the client closed: got %v, want a connection reset", err)
 	}
 }
 
-func TestPlainConn_ShowsItsSocketOnlyIfThereIsSomethingToFind(t *testing.T) {
+func TestPlainConn_ExposesSocketOnlyWhenReadableOrClosed(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
@@ -52,7 +52,7 @@ func TestPlainConn_ShowsItsSocketOnlyIfThereIsSomethingToFind(t *testing.T) {
 			return raw == opaqueConn{}
 		}
 		if !isHidden() {
-			t.Error("an idle connection shows its socket, want it hidden")
+			t.Error("an idle connection exposes its socket, want it hidden")
 		}
 		change(client, server)
 		testkit.Eventually(t, "the socket is shown after "+name, func() bool { return !isHidden() })

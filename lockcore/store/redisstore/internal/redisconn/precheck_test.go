@@ -37,11 +37,11 @@ func fillPool(t *testing.T, client redis.UniversalClient) {
 func incrementInPipeline(t *testing.T, client redis.UniversalClient) *redis.IntCmd {
 	pipe := client.Pipeline()
 	count := pipe.Incr(t.Context(), "count")
-	_, _ = pipe.Exec(t.Context()) // the command has the error too
+	_, _ = pipe.Exec(t.Context()) // the command carries the same error
 	return count
 }
 
-func TestPrecheck_SilentConnectionsCostOneTimeout(t *testing.T) {
+func TestPrecheck_UnresponsiveConnectionsCauseOnlyOneTimeout(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	proxy := redistest.StartProxy(t, server.Addr)
@@ -52,7 +52,7 @@ func TestPrecheck_SilentConnectionsCostOneTimeout(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	if client.Ping(ctx).Err() == nil {
-		t.Fatal("a silent connection has responded")
+		t.Fatal("PING on an unresponsive connection succeeded, want a timeout")
 	}
 
 	if count, err := incrementInPipeline(t, client).Result(); count != 1 || err != nil {
@@ -60,7 +60,7 @@ func TestPrecheck_SilentConnectionsCostOneTimeout(t *testing.T) {
 	}
 }
 
-func TestPrecheck_ClosedConnectionsCostNoRequest(t *testing.T) {
+func TestPrecheck_ClosedConnectionsDoNotFailRequests(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	client := openAsOnWindows(t, server.URL(), "")
@@ -74,7 +74,7 @@ func TestPrecheck_ClosedConnectionsCostNoRequest(t *testing.T) {
 
 // afterHello is a hook that calls a function in the middle of a connection's setup.
 type afterHello struct {
-	clusterSlotsHook // for its other methods, which do nothing
+	clusterSlotsHook // supplies the remaining hook methods, which do nothing
 	do               func()
 }
 
@@ -83,14 +83,14 @@ func (h afterHello) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 		switch command.Name() {
 		case "hello":
 			defer h.do()
-		case "echo": // stands for any command that times out
+		case "echo": // simulates a command that times out
 			return os.ErrDeadlineExceeded
 		}
 		return next(ctx, command)
 	}
 }
 
-func TestPrecheck_FailedSetupRunsNoPipelineTwice(t *testing.T) {
+func TestPrecheck_FailedSetupDoesNotRunPipelineTwice(t *testing.T) {
 	t.Parallel()
 	_, bus, _ := net.SplitHostPort(redistest.FreeAddr(t))
 	server := redistest.Start(t, "--cluster-enabled", "yes", "--cluster-port", bus, "--cluster-announce-ip", "127.0.0.1")
@@ -103,7 +103,7 @@ func TestPrecheck_FailedSetupRunsNoPipelineTwice(t *testing.T) {
 	node, err := client.(*redis.ClusterClient).MasterForKey(t.Context(), "count") //nolint:errcheck // a panic fails the test
 	must(t, err)
 
-	// One timeout spoils the idle connections, and another the setup of the next one.
+	// The first timeout invalidates the idle connections. The second disrupts the setup of the next connection.
 	timeOut := func() { node.Echo(t.Context(), "") }
 	node.AddHook(afterHello{do: sync.OnceFunc(timeOut)})
 	timeOut()

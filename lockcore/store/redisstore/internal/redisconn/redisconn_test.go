@@ -8,15 +8,15 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// A connection that isn't used for a minute is dropped, and a distant gateway would then need three round trips to
-// replace it.
-func TestOpen_UsesAllItsConnectionsInTurn(t *testing.T) {
+// A connection that is idle for a minute is dropped, and replacing it would cost a gateway far from Redis three round
+// trips.
+func TestOpen_RotatesThroughPooledConnections(t *testing.T) {
 	t.Parallel()
 	client, err := Open(Config{URL: redistest.Start(t).URL(), Timeout: timeout, PoolSize: 2})
 	must(t, err)
 	defer client.Close() //nolint:errcheck // nothing to lose
 
-	// Open two connections, and return them to the pool.
+	// Open two connections and return them to the pool.
 	single := client.(*redis.Client) //nolint:errcheck // a panic fails the test
 	both := []*redis.Conn{single.Conn(), single.Conn()}
 	for _, conn := range both {
@@ -28,6 +28,6 @@ func TestOpen_UsesAllItsConnectionsInTurn(t *testing.T) {
 
 	first, second := client.ClientID(t.Context()).Val(), client.ClientID(t.Context()).Val()
 	if first == second {
-		t.Errorf("two commands in a row have both used connection %d, want one each", first)
+		t.Errorf("two consecutive commands both used connection %d, want different connections", first)
 	}
 }

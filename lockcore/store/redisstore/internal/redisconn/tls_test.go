@@ -15,7 +15,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// startTLS starts a server that demands a client certificate. Its own is for gateway.example and 127.0.0.1.
+// startTLS starts a server that requires a client certificate. The server's certificate is valid for gateway.example
+// and 127.0.0.1.
 func startTLS(t *testing.T) (server *redistest.Server, addr string, config *tls.Config) {
 	t.Helper()
 	pair, file, addr := certtest.Valid(t), filepath.Join(t.TempDir(), "pair.pem"), redistest.FreeAddr(t)
@@ -28,7 +29,7 @@ func startTLS(t *testing.T) (server *redistest.Server, addr string, config *tls.
 	return redistest.Start(t, "--tls-port", port, "--tls-cert-file", file, "--tls-key-file", file, "--tls-ca-cert-file", file), addr, config
 }
 
-func TestTLS_ClosedIdleConnectionCostsNoRequest(t *testing.T) {
+func TestTLS_ClosedIdleConnectionDoesNotFailRequest(t *testing.T) {
 	testkit.LinuxOnly(t, "on other systems, the unread TLS alert hides that the connection is closed")
 	t.Parallel()
 	server, addr, config := startTLS(t)
@@ -41,15 +42,15 @@ func TestTLS_ClosedIdleConnectionCostsNoRequest(t *testing.T) {
 		must(t, server.Client(t).ClientKillByFilter(t.Context(), "type", "normal").Err())
 	}
 	if dials := client.PoolStats().Misses; dials != 3 {
-		t.Errorf("%d connections, want 3", dials)
+		t.Errorf("the client opened %d connections, want 3", dials)
 	}
 }
 
-func TestTLS_VerifiesTheNodeOrTheHostOfTheURL(t *testing.T) {
+func TestTLS_AcceptsCertificateForNodeOrURLHost(t *testing.T) {
 	t.Parallel()
 	_, addr, config := startTLS(t)
 	for _, c := range []struct {
-		urlHost, announced string // only names: every connection goes to addr
+		urlHost, announced string // used only for verification; every connection goes to addr
 		roots              *x509.CertPool
 		want               string
 	}{
@@ -66,15 +67,15 @@ func TestTLS_VerifiesTheNodeOrTheHostOfTheURL(t *testing.T) {
 		must(t, err)
 		config.ServerName, config.RootCAs = c.urlHost, c.roots
 		if _, err := handshake(t.Context(), plain, forNode(config, c.announced+":6379")); !strings.Contains(fmt.Sprint(err), c.want) {
-			t.Errorf("%s announces %s: %v, want %s", c.urlHost, c.announced, err, c.want)
+			t.Errorf("handshake with URL host %s and announced host %s: got error %v, want %s", c.urlHost, c.announced, err, c.want)
 		}
 		_ = plain.Close()
 	}
 }
 
-func TestTLS_IsNeverLeftOutSilently(t *testing.T) {
+func TestTLS_RejectsTLSConfigWithPlaintextURL(t *testing.T) {
 	t.Parallel()
 	if _, err := Open(Config{URL: "redis://127.0.0.1:1", TLS: &tls.Config{}}); !strings.Contains(fmt.Sprint(err), "rediss://") {
-		t.Errorf("got %v", err)
+		t.Errorf("Open with a TLS config and a redis:// URL: got error %v, want one that mentions rediss://", err)
 	}
 }
