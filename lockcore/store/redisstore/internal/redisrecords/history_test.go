@@ -34,7 +34,7 @@ func TestHistory_FollowsFailoverInCluster(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	soon, cancel := context.WithTimeout(t.Context(), 40*time.Second) // before go-redis reloads by itself
+	soon, cancel := context.WithTimeout(t.Context(), 40*time.Second) // expires before go-redis reloads the topology on its own
 	defer cancel()
 	testkit.Eventually(t, "the history can be written", func() bool { return h.Append(soon, historytest.Entries(audit.Ownership, 1)) == nil })
 }
@@ -56,11 +56,11 @@ func TestHistory_ShrinksWhenRedisIsNearlyFull(t *testing.T) {
 	limit(usedMemory(t, client))
 	_ = h.Append(t.Context(), nil) // may fail, because Redis frees memory in the background
 	if !historytest.Has(t, h, owned[0]) || historytest.Has(t, h, renewals[0]) {
-		t.Error("renewals must go first")
+		t.Error("with Redis nearly full, want renewal events evicted and ownership events kept")
 	}
 	limit(1)
 	if err := h.Append(t.Context(), owned); err == nil || !slices.Equal(client.Keys(t.Context(), "*").Val(), []string{notesKey}) {
-		t.Errorf("a full Redis has the keys %v; error %v", client.Keys(t.Context(), "*").Val(), err)
+		t.Errorf("Append on a full Redis: got keys %v and error %v, want only the notes key and an error", client.Keys(t.Context(), "*").Val(), err)
 	}
 }
 
@@ -80,7 +80,7 @@ func BenchmarkHistory(b *testing.B) {
 	})
 }
 
-func TestFreeSpace_WhereRedisHidesItsLimit(t *testing.T) {
+func TestFreeSpace_HandlesHiddenMemoryLimit(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no", "--user", "blind", "on", "nopass", "~*", "+@all", "-info")
 	client := server.Client(t)
@@ -93,27 +93,27 @@ func TestFreeSpace_WhereRedisHidesItsLimit(t *testing.T) {
 		return found
 	}
 	if got := space(New(client)); got.DefaultSize != historySize {
-		t.Errorf("maxmemory 0 isn't hidden: %+v", got)
+		t.Errorf("FreeSpace with maxmemory 0: got %+v, want DefaultSize %d", got, historySize)
 	}
 	blind := redis.NewClient(&redis.Options{Addr: server.Addr, Username: "blind", Password: "any"})
 	defer blind.Close() //nolint:errcheck // only read
 	if got := space(New(blind)); got.DefaultSize != hiddenHistorySize {
-		t.Errorf("without INFO: %+v", got)
+		t.Errorf("FreeSpace without INFO: got %+v, want DefaultSize %d", got, hiddenHistorySize)
 	}
 
 	hiding := redis.NewClient(&redis.Options{Addr: relay.HideLimit(t, server.Addr)})
 	defer hiding.Close() //nolint:errcheck // only read
 	keys := New(hiding)
 	if got := space(keys); got.DefaultSize != hiddenHistorySize || got.Full {
-		t.Errorf("without maxmemory: %+v", got)
+		t.Errorf("FreeSpace with maxmemory hidden: got %+v, want DefaultSize %d and not Full", got, hiddenHistorySize)
 	}
 	client.Set(t.Context(), "lease", 1, time.Hour)
 	client.ConfigSet(t.Context(), "maxmemory-policy", "volatile-lru")
 	client.ConfigSet(t.Context(), "maxmemory", "1")
 	if err := keys.SetNote(t.Context(), "a", "b"); !errors.Is(err, history.ErrFull) {
-		t.Errorf("a write that is refused: %v", err)
+		t.Errorf("SetNote on a full Redis: got error %v, want ErrFull", err)
 	}
 	if !space(keys).Full || space(keys).Full {
-		t.Error("an eviction is one sign")
+		t.Error("after an eviction, want FreeSpace to report Full on the first call only")
 	}
 }

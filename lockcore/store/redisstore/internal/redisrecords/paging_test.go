@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// usageBatch gives each of some new projects one request, two credits, and a number of callers.
+// usageBatch returns a batch of new projects, each with one request, two credits and the given number of callers.
 func usageBatch(projects, callers int) usage.Batch {
 	b := usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(time.Now()), Finest: usage.Hour}
 	for range projects {
@@ -29,7 +29,7 @@ func usageBatch(projects, callers int) usage.Batch {
 	return b
 }
 
-// wantBatchStored checks that the hour has exactly the projects of a usageBatch.
+// wantBatchStored checks that the stored hour contains exactly the projects from usageBatch.
 func wantBatchStored(t *testing.T, s usage.Storage, b usage.Batch, callers int) {
 	t.Helper()
 	found := 0
@@ -44,7 +44,7 @@ func wantBatchStored(t *testing.T, s usage.Storage, b usage.Batch, callers int) 
 	}
 }
 
-func TestUsage_RemoteRedisGetsAWholeBatchOnce(t *testing.T) {
+func TestUsage_WritesWholeBatchExactlyOnceOverSlowLink(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no")
 	client := redis.NewClient(&redis.Options{Addr: relay.Distant(t, server.Addr, 40*time.Millisecond), ReadTimeout: time.Minute})
@@ -70,7 +70,7 @@ func TestUsage_CompactionContinuesWhereItStopped(t *testing.T) {
 	b := usageBatch(500, usage.TopCallers+1)
 	usagetest.AddAll(t, s, b)
 
-	// Each attempt ends after one run, as if it had timed out.
+	// Each attempt stops after one script run, as if it had timed out.
 	const attempts = 10
 	for range attempts {
 		must(t, compactUsage.Run(t.Context(), client, []string{periodsKey, usageCallersKey(b.Hour)}, b.Hour.String(), usage.TopCallers).Err())
@@ -82,7 +82,7 @@ func TestUsage_CompactionContinuesWhereItStopped(t *testing.T) {
 	}
 }
 
-func TestScan_TakesOnePassWhileProjectsArrive(t *testing.T) {
+func TestScan_FinishesInOnePassWhileProjectsAreAdded(t *testing.T) {
 	t.Parallel()
 	client := redistest.Start(t, "--appendonly", "no").Client(t)
 	addProjects := func(first, last int) {
@@ -101,6 +101,6 @@ func TestScan_TakesOnePassWhileProjectsArrive(t *testing.T) {
 		last += 400
 	}))
 	if visited < scannedProjects || visited > last {
-		t.Errorf("the scan has visited %d fields, want %d to %d", visited, scannedProjects, last)
+		t.Errorf("the scan visited %d fields, want %d to %d", visited, scannedProjects, last)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// BenchmarkUsage_ManyCallers reports the share of a core that Redis needs for the usage of 3,000 projects with 100
-// callers each, at 1,800 requests a second. One iteration has the twelve writes of a minute.
+// BenchmarkUsage_ManyCallers reports the percentage of a core that Redis needs to record usage for 3,000 projects with
+// 100 callers each, at 1,800 requests per second. One iteration is a minute's worth of writes (twelve).
 func BenchmarkUsage_ManyCallers(b *testing.B) {
 	const projects, callers, perWrite, writes = 3000, 100, 1800 * 5, 12
 	client := redistest.Start(b, "--appendonly", "no").Client(b)

@@ -21,12 +21,12 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-func TestChanges_FollowedBalancesEqualAFreshScan(t *testing.T) {
+func TestChanges_BalancesFromLogMatchFullScan(t *testing.T) {
 	t.Parallel()
 	usagetest.RunFollowing(t, logServer(t), 2)
 }
 
-func TestChanges_FollowedBalancesEqualAFreshScanForManySeeds(t *testing.T) {
+func TestChanges_BalancesFromLogMatchFullScanForManySeeds(t *testing.T) {
 	testkit.Long(t)
 	usagetest.RunFollowing(t, logServer(t), 30)
 }
@@ -43,8 +43,8 @@ func logServer(t *testing.T) usagetest.LogServer {
 	}
 }
 
-// logUser writes the usage of one project, and follows the log.
-type logUser struct {
+// logClient writes one project's usage and follows the change log.
+type logClient struct {
 	usageKeys
 	t       *testing.T
 	project uuid.UUID
@@ -52,27 +52,27 @@ type logUser struct {
 	cursor  usage.Cursor
 }
 
-func newLogUser(t *testing.T, client redis.UniversalClient) *logUser {
-	u := &logUser{usageKeys: usageKeys{client}, t: t, project: uuid.New(), day: usage.Day.At(time.Now())}
+func newLogClient(t *testing.T, client redis.UniversalClient) *logClient {
+	u := &logClient{usageKeys: usageKeys{client}, t: t, project: uuid.New(), day: usage.Day.At(time.Now())}
 	u.wantComplete("without a cursor", false)
 	return u
 }
 
-func (u *logUser) batch(sums usage.Sums) usage.Batch {
+func (u *logClient) batch(sums usage.Sums) usage.Batch {
 	entries := []usage.Entry{{Project: u.project, Sums: sums}}
 	return usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(u.day.Start()), Finest: usage.Hour, Entries: entries, IsLogged: true}
 }
 
 var oneRequest = usage.Sums{Counts: usage.Counts{Requests: 1}}
 
-func (u *logUser) write(times int) {
+func (u *logClient) write(times int) {
 	for range times {
 		usagetest.AddAll(u.t, u, u.batch(oneRequest))
 	}
 }
 
-// writeOnly writes as a copy does.
-func (u *logUser) writeOnly(unit usage.Unit) {
+// writeOnly writes one request to a single period, without rolling it up or logging it, as a usage copy does.
+func (u *logClient) writeOnly(unit usage.Unit) {
 	b := u.batch(oneRequest)
 	b.Finest = unit
 	b.SkipRollup = true
@@ -80,7 +80,7 @@ func (u *logUser) writeOnly(unit usage.Unit) {
 	usagetest.AddAll(u.t, u, b)
 }
 
-func (u *logUser) wantComplete(when string, want bool) map[uuid.UUID]usage.Totals {
+func (u *logClient) wantComplete(when string, want bool) map[uuid.UUID]usage.Totals {
 	u.t.Helper()
 	changes, err := u.Changes(u.t.Context(), u.day, u.cursor)
 	if err != nil || changes.IsComplete != want {
@@ -90,8 +90,8 @@ func (u *logUser) wantComplete(when string, want bool) map[uuid.UUID]usage.Total
 	return changes.Totals
 }
 
-// editRecord replaces the record of a rank.
-func (u *logUser) editRecord(rank int64, edit func(record string) string) error {
+// editRecord rewrites the log record at the given rank in the sorted set.
+func (u *logClient) editRecord(rank int64, edit func(record string) string) error {
 	ctx := u.t.Context()
 	key := changesKey(u.day)
 	record := u.client.ZRange(ctx, key, rank, rank).Val()[0]
@@ -100,9 +100,9 @@ func (u *logUser) editRecord(rank int64, edit func(record string) string) error 
 	return u.client.ZAdd(ctx, key, redis.Z{Score: score, Member: edit(record)}).Err()
 }
 
-func TestChanges_HaveTheSumsOfProjectsThatCallTheAPI(t *testing.T) {
+func TestChanges_ReportTotalsOnlyForAPITraffic(t *testing.T) {
 	t.Parallel()
-	u := newLogUser(t, redistest.Start(t, "--appendonly", "no").Client(t))
+	u := newLogClient(t, redistest.Start(t, "--appendonly", "no").Client(t))
 	u.writeOnly(usage.Month)
 	u.wantComplete("after a copy of the month", false)
 
@@ -131,35 +131,35 @@ func TestChanges_AreIncompleteAfterDamageAndThenRecover(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	client := redistest.Start(t, "--appendonly", "no").Client(t)
-	for name, damage := range map[string]func(*logUser) error{
-		"an evicted log":     func(u *logUser) error { return client.Del(ctx, changesKey(u.day)).Err() },
-		"an evicted day":     func(u *logUser) error { return client.Del(ctx, sumsKey(u.day)).Err() },
-		"an evicted month":   func(u *logUser) error { return client.Del(ctx, sumsKey(usage.Month.At(u.day.Start()))).Err() },
-		"evicted summaries":  func(*logUser) error { return client.Del(ctx, periodsKey).Err() },
-		"a wrong type":       func(u *logUser) error { return client.Set(ctx, changesKey(u.day), "text", 0).Err() },
-		"a lost last record": func(u *logUser) error { return client.ZPopMax(ctx, changesKey(u.day)).Err() },
-		"a foreign member": func(u *logUser) error {
+	for name, damage := range map[string]func(*logClient) error{
+		"an evicted log":     func(u *logClient) error { return client.Del(ctx, changesKey(u.day)).Err() },
+		"an evicted day":     func(u *logClient) error { return client.Del(ctx, sumsKey(u.day)).Err() },
+		"an evicted month":   func(u *logClient) error { return client.Del(ctx, sumsKey(usage.Month.At(u.day.Start()))).Err() },
+		"evicted summaries":  func(*logClient) error { return client.Del(ctx, periodsKey).Err() },
+		"a wrong type":       func(u *logClient) error { return client.Set(ctx, changesKey(u.day), "text", 0).Err() },
+		"a lost last record": func(u *logClient) error { return client.ZPopMax(ctx, changesKey(u.day)).Err() },
+		"a foreign member": func(u *logClient) error {
 			return client.ZAdd(ctx, changesKey(u.day), redis.Z{Score: math.Inf(1), Member: "text"}).Err()
 		},
-		"a lost line": func(u *logUser) error {
+		"a lost line": func(u *logClient) error {
 			return u.editRecord(-2, func(r string) string { return r[:strings.Index(r, "\n")+1] })
 		},
-		"a bad number": func(u *logUser) error {
+		"a bad number": func(u *logClient) error {
 			return u.editRecord(-1, func(r string) string { return strings.Replace(r, "\n", "\nx", 1) })
 		},
-		"a copy": func(u *logUser) error {
+		"a copy": func(u *logClient) error {
 			u.writeOnly(usage.Day)
 			u.writeOnly(usage.Month)
 			return nil
 		},
-		"a shortage of memory": func(*logUser) error {
+		"a shortage of memory": func(*logClient) error {
 			_, err := New(client).EvictUsage(ctx, slog.New(slog.DiscardHandler))
 			return err
 		},
 	} {
 		for laterWrites := range 2 {
 			must(t, client.FlushAll(ctx).Err())
-			u := newLogUser(t, client)
+			u := newLogClient(t, client)
 			u.write(2)
 			must(t, damage(u))
 			u.write(laterWrites)
@@ -176,13 +176,13 @@ func TestChanges_AreBounded(t *testing.T) {
 	const mostRecords = 2000
 	ctx := t.Context()
 	client := redistest.Start(t, "--appendonly", "no").Client(t)
-	u := newLogUser(t, client)
+	u := newLogClient(t, client)
 	key := changesKey(u.day)
 
 	must(t, client.ZAdd(ctx, key, redis.Z{Score: float64(time.Now().Add(-time.Minute).UnixMicro()), Member: "old"}).Err())
 	u.write(recordsPerRead + 1)
 	if got := u.wantComplete("with two pages", true)[u.project].Day.Requests; got != recordsPerRead+1 {
-		t.Errorf("two pages end with %d requests, want %d", got, recordsPerRead+1)
+		t.Errorf("after reading two pages: got %d requests, want %d", got, recordsPerRead+1)
 	}
 	if client.ZScore(ctx, key, "old").Err() == nil {
 		t.Error("the log has a record that is a minute old, want it evicted")
@@ -195,15 +195,15 @@ func TestChanges_AreBounded(t *testing.T) {
 	}
 }
 
-func TestChanges_ReaderKeepsAQuietLogEvenInAFullRedis(t *testing.T) {
+func TestChanges_ReadExtendsIdleLogTTLEvenWhenRedisIsFull(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	client := redistest.Start(t, "--appendonly", "no").Client(t)
-	u := newLogUser(t, client)
+	u := newLogClient(t, client)
 	key := changesKey(u.day)
 
 	must(t, client.Del(ctx, key).Err())
-	must(t, client.ZAdd(ctx, key, redis.Z{Score: 7, Member: "7 0 0 0\n"}).Err()) // from 1970
+	must(t, client.ZAdd(ctx, key, redis.Z{Score: 7, Member: "7 0 0 0\n"}).Err()) // a record timestamped in 1970
 	must(t, client.Expire(ctx, key, 50*time.Second).Err())
 	must(t, client.ConfigSet(ctx, "maxmemory", "1").Err())
 	u.cursor.Record = 7
@@ -214,7 +214,7 @@ func TestChanges_ReaderKeepsAQuietLogEvenInAFullRedis(t *testing.T) {
 	}
 }
 
-func TestChanges_NeedOnlyThePermissionsOfTheManual(t *testing.T) {
+func TestChanges_NeedOnlyDocumentedPermissions(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no")
 	manual, err := os.ReadFile("../../../../../docs/redis.md")
@@ -227,16 +227,16 @@ func TestChanges_NeedOnlyThePermissionsOfTheManual(t *testing.T) {
 
 	client := redis.NewClient(&redis.Options{Addr: server.Addr, Username: "gateway", Password: "PASSWORD"})
 	defer client.Close() //nolint:errcheck // the test is over
-	u := newLogUser(t, client)
+	u := newLogClient(t, client)
 	u.write(1)
 	u.wantComplete("with the manual's user", true)
 
-	// A user who may not trim or expire the log must still write usage, and must not make the log grow.
+	// A Redis user that can't trim or expire the log must still be able to write usage, without making the log grow.
 	for _, denied := range []string{"-zremrangebyrank", "-expire"} {
 		must(t, server.Client(t).ACLSetUser(t.Context(), "gateway", "+@write", denied).Err())
 		u.write(5)
 		if records := client.ZCard(t.Context(), changesKey(u.day)).Val(); records > 2 {
-			t.Errorf("with %s, the log has grown from 2 records to %d", denied, records)
+			t.Errorf("with %s, the log grew from 2 records to %d", denied, records)
 		}
 		if _, err := u.Changes(t.Context(), u.day, u.cursor); !errors.Is(err, usage.ErrLogForbidden) {
 			t.Errorf("with %s, reading the log got %v, want %q", denied, err, usage.ErrLogForbidden)
@@ -255,7 +255,7 @@ func TestChanges_WorkInACluster(t *testing.T) {
 	client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{cluster.Nodes[0].Addr}})
 	defer client.Close() //nolint:errcheck // the test is over
 
-	u := newLogUser(t, client)
+	u := newLogClient(t, client)
 	u.write(1)
 	u.wantComplete("after a write", true)
 }
