@@ -26,8 +26,8 @@ func BenchmarkList(b *testing.B) {
 	storetest.BenchList(b, openStore(b, redistest.Start(b, "--appendonly", "no").URL()))
 }
 
-// BenchmarkDecide compares the store with redis-benchmark, which calls the same script.
-// Only compare results of the same run.
+// BenchmarkDecide compares the store with redis-benchmark calling the same script. Results are comparable only within
+// one run.
 func BenchmarkDecide(b *testing.B) {
 	server := redistest.Start(b, "--appendonly", "no")
 	s, client := openStore(b, server.URL()), server.Client(b)
@@ -46,13 +46,14 @@ func BenchmarkDecide(b *testing.B) {
 			}
 			out, err := exec.CommandContext(context.Background(), "redis-benchmark", args...).CombinedOutput() //nolint:gosec // our own arguments
 			if err != nil {
-				b.Fatalf("%v: %s", err, out)
+				b.Fatalf("running redis-benchmark: %v\n%s", err, out)
 			}
 		})
 	}
 }
 
-// BenchmarkProtections shows what recovery and confirmation cost, with two replicas and appendfsync always.
+// BenchmarkProtections measures the cost of recovery and replica confirmation, with two replicas and appendfsync
+// always.
 func BenchmarkProtections(b *testing.B) {
 	primary := redistest.Start(b)
 	for _, server := range []*redistest.Server{primary, startReplica(b, primary), startReplica(b, primary)} {
@@ -82,7 +83,7 @@ func cpuSeconds(b *testing.B, client *redis.Client) (seconds float64) {
 	return seconds
 }
 
-// benchPairs measures lock and unlock by 64 callers, each time of another lock.
+// benchPairs measures acquire/release pairs from 64 concurrent callers. Each pair uses a different lock.
 func benchPairs(b *testing.B, s store.Store, primary *redistest.Server, projects int) {
 	client := primary.Client(b)
 	charges, before := make([]ratelimit.Charge, projects), cpuSeconds(b, client)
@@ -102,7 +103,7 @@ func benchPairs(b *testing.B, s store.Store, primary *redistest.Server, projects
 	b.ReportMetric((cpuSeconds(b, client)-before)*1e6/float64(b.N), "redis-µs/op")
 }
 
-// BenchmarkRecovery measures the time to put back a full ledger.
+// BenchmarkRecovery measures how long it takes to restore the leases in a full ledger.
 func BenchmarkRecovery(b *testing.B) {
 	server := redistest.Start(b)
 	s := openPaused(b, server.URL(), Single)

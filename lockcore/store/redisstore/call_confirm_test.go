@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// unconfirmed expects that no replica confirms an operation, and ends its wait.
+// unconfirmed runs an operation, unblocks its WAIT command, and checks that it fails because no replica confirmed it.
 func (w *worker) unconfirmed(t *testing.T, s *Store, op lockcore.Op, primary *redistest.Server) {
 	t.Helper()
 	wantUnconfirmed(t, s, w.call(op), primary)
@@ -34,7 +34,7 @@ func wantUnconfirmed(t *testing.T, s *Store, call *store.Call, primary *redistes
 	})
 	const advice = "if another server was promoted, connect to that one"
 	if err := <-result; !errors.Is(err, errUnconfirmed) || !strings.Contains(err.Error(), advice) {
-		t.Fatalf("%v: %v, want %q and the advice %q", call.Command.Op, err, errUnconfirmed, advice)
+		t.Fatalf("%v without confirmation: got error %v, want %q and the advice %q", call.Command.Op, err, errUnconfirmed, advice)
 	}
 }
 
@@ -47,14 +47,14 @@ func TestConfirmation_SurvivesFailoverWithoutTheGateway(t *testing.T) {
 	s := openAt(t, Config{URL: primary.URL(), MinReplicas: 1}, timeout, io.Discard)
 	all := hundredHolders(t, s)
 
-	holdBack(t, replica)
+	stopReplication(t, replica)
 	w := newWorker(uuid.New())
 	w.unconfirmed(t, s, lockcore.Acquire, primary)
-	w.unconfirmed(t, s, lockcore.Acquire, primary) // these three would show the lease
+	w.unconfirmed(t, s, lockcore.Acquire, primary) // a reply to any of these three would reveal the unconfirmed lease
 	w.unconfirmed(t, s, lockcore.Read, primary)
 	w.rival().unconfirmed(t, s, lockcore.Acquire, primary)
 	if got := s.Recoveries().Remembered; got != 100 {
-		t.Errorf("%d leases are remembered, want the 100 that were confirmed", got)
+		t.Errorf("the ledger holds %d leases, want the 100 that were confirmed", got)
 	}
 
 	must(t, s.Close())
@@ -63,8 +63,9 @@ func TestConfirmation_SurvivesFailoverWithoutTheGateway(t *testing.T) {
 	all.survive(t, replica, openPaused(t, replica.URL(), Single))
 }
 
-// On a replaced primary, a rival gets a higher fencing token than the owner has on the new one.
-func TestConfirmation_WritesToAReplacedPrimaryEndNoLease(t *testing.T) {
+// A rival on the old primary gets a higher fencing token than the real owner has on the new primary. The rival's
+// unconfirmed writes must not end the owner's lease.
+func TestConfirmation_WritesToOldPrimaryDoNotEndLeases(t *testing.T) {
 	t.Parallel()
 	replaced := redistest.Start(t)
 	promoted := startReplica(t, replaced)
@@ -109,12 +110,12 @@ func TestConfirmation_WritesToAReplacedPrimaryEndNoLease(t *testing.T) {
 	}
 }
 
-func TestConfirmation_DoesNotHoldUpCounting(t *testing.T) {
+func TestConfirmation_DoesNotBlockRequestCounting(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	s, client := openAt(t, Config{URL: server.URL(), MinReplicas: 1}, time.Hour, io.Discard), server.Client(t)
 	for i := range pipelines {
-		go func() { _, _ = newWorker(uuid.New()).try(s, lockcore.Acquire) }() // until the store is closed
+		go func() { _, _ = newWorker(uuid.New()).try(s, lockcore.Acquire) }() // blocks until the store is closed
 		testkit.Eventually(t, "a pipeline waits", func() bool {
 			return len(waitingClient.FindAllString(client.ClientList(t.Context()).Val(), -1)) == i+1
 		})
@@ -122,20 +123,20 @@ func TestConfirmation_DoesNotHoldUpCounting(t *testing.T) {
 	newWorker(uuid.New()).gets(t, s, lockcore.NoOp, lockcore.NoResult)
 }
 
-func TestConfirmation_RefusedWaitIsUnknownButNoOutage(t *testing.T) {
+func TestConfirmation_DeniedWaitFailsCallsWithoutCausingOutage(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	do(t, server, "acl setuser default -wait")
 	s := openAt(t, Config{URL: server.URL(), MinReplicas: 1}, timeout, io.Discard)
 	newWorker(uuid.New()).fails(t, s, lockcore.Acquire, store.ErrUnknown)
 	if err := ping(s); !errors.Is(err, store.ErrIsolated) {
-		t.Errorf("Ping: %v, want %q", err, store.ErrIsolated)
+		t.Errorf("Ping with WAIT denied: got error %v, want %q", err, store.ErrIsolated)
 	}
 }
 
-// testClusterConfirmation needs a cluster in which only the first node has a replica. It runs without
-// recovery, which would keep the topology up to date.
-func testClusterConfirmation(t *testing.T, c *clusterScene) {
+// testClusterConfirmation needs a cluster in which only the first node has a replica. Recovery is off because it would
+// refresh the topology, and the test needs redirects.
+func testClusterConfirmation(t *testing.T, c *clusterFixture) {
 	s := openAt(t, Config{URL: c.URL(), Mode: Cluster, MinReplicas: 1, Recovery: NoRecovery}, timeout, io.Discard)
 	w := newWorker(c.callerAt(t, s, 0).project).acquires(t, s)
 	move := c.BeginMove(t, c.slot(t, w.Project), c.Nodes[0], c.Nodes[1])

@@ -25,9 +25,9 @@ import (
 )
 
 const (
-	timeout      = 10 * time.Second       // enough on a busy machine
-	shortTimeout = 3 * time.Second        // for tests that wait for it
-	pause        = 100 * time.Millisecond // of a recovery, for tests that no second gateway has to be in time for
+	timeout      = 10 * time.Second       // long enough for a busy machine
+	shortTimeout = 3 * time.Second        // for tests that wait for a timeout
+	pause        = 100 * time.Millisecond // recovery pause for tests that needn't wait for a second gateway
 )
 
 func openWith(t testing.TB, url string, mode Mode, timeout time.Duration) *Store {
@@ -40,12 +40,12 @@ func openAt(t testing.TB, c Config, timeout time.Duration, log io.Writer) *Store
 	s, err := At(c)(store.Options{Timeout: timeout, Released: func(uuid.UUID, string) {}, Logger: slog.New(slog.NewTextHandler(log, nil))})
 	must(t, err)
 	t.Cleanup(func() { _ = s.Close() })
-	return s.(*Store) //nolint:errcheck,forcetypeassert // At opens no other
+	return s.(*Store) //nolint:errcheck,forcetypeassert // At always returns a *Store
 }
 
-// openStill is openWith with a clock that stands still. So the quota record counts all
-// calls of the test, and caller.applied can compare them with the replies.
-func openStill(t testing.TB, url string, mode Mode, timeout time.Duration) *Store {
+// openWithStoppedClock is like openWith but stops the store's clock. All of the test's calls then count in one quota
+// window, so caller.applied can compare the counter with the replies.
+func openWithStoppedClock(t testing.TB, url string, mode Mode, timeout time.Duration) *Store {
 	t.Helper()
 	s := openWith(t, url, mode, timeout)
 	s.setNow(storetest.T)
@@ -99,10 +99,10 @@ func (c *caller) count(d store.Decision, err error) {
 		c.notApplied.Add(1)
 	}
 	if errors.Is(err, store.ErrNotApplied) == unknown || errors.Is(err, store.ErrCorrupt) {
-		c.t.Errorf("error %q, want either %q or %q", err, store.ErrNotApplied, store.ErrUnknown)
+		c.t.Errorf("got error %q, want either %q or %q", err, store.ErrNotApplied, store.ErrUnknown)
 	}
 	if d != (store.Decision{}) {
-		c.t.Errorf("decision %+v besides the error %q", d, err)
+		c.t.Errorf("got decision %+v along with error %q, want an empty decision", d, err)
 	}
 }
 
@@ -113,7 +113,7 @@ func (c *caller) mustDecide(op lockcore.Op, key string) store.Decision {
 	return d
 }
 
-// recovers waits for a decision after a fault.
+// recovers waits until a call succeeds after a fault.
 func (c *caller) recovers() {
 	c.t.Helper()
 	testkit.Eventually(c.t, "the store recovers", func() bool {
@@ -122,8 +122,8 @@ func (c *caller) recovers() {
 	})
 }
 
-// applied returns how many of the calls that failed were applied. Only those with an
-// unknown outcome can be, and at most once.
+// applied returns how many of the failed calls Redis applied anyway. It checks that there are no more of them than
+// calls with an unknown outcome, each of which may be applied at most once.
 func (c *caller) applied(client redis.UniversalClient) int64 {
 	c.t.Helper()
 	quota := keys(&store.Call{Charge: ratelimit.Charge{Project: c.project}})[0]
@@ -137,12 +137,12 @@ func (c *caller) applied(client redis.UniversalClient) int64 {
 	must(c.t, err)
 	applied := count - c.decided.Load()
 	if applied < 0 || applied > c.unknown.Load() {
-		c.t.Errorf("Redis counted %d requests; %d were decided, %d unknown", count, c.decided.Load(), c.unknown.Load())
+		c.t.Errorf("Redis counted %d requests, want the %d decided calls plus at most %d with an unknown outcome", count, c.decided.Load(), c.unknown.Load())
 	}
 	return applied
 }
 
-// load is a steady load: each caller acquires and releases a lock of its own project.
+// load generates steady traffic: each caller repeatedly acquires and releases a lock in its own project.
 type load struct {
 	callers []*caller
 	stop    context.CancelFunc
@@ -171,15 +171,15 @@ func (c *caller) work(ctx context.Context) {
 		if d, err := c.call(lockcore.Acquire, "key"); err == nil {
 			// The token may stay the same if the last release failed.
 			if !storetest.Owns(d.Lease.Verdict) || d.Lease.FencingToken < last {
-				c.t.Errorf("%+v after token %d", d.Lease, last)
+				c.t.Errorf("acquire under load: got %+v, want a lease with a fencing token of at least %d", d.Lease, last)
 			}
 			last = d.Lease.FencingToken
 		}
-		_, _ = c.call(lockcore.Release, "key") // counted by call
+		_, _ = c.call(lockcore.Release, "key") // c.call records the outcome
 	}
 }
 
-// settle waits until all calls of every caller succeed.
+// settle waits until every caller has made 50 consecutive successful calls.
 func (l *load) settle(t testing.TB) {
 	t.Helper()
 	for _, c := range l.callers {

@@ -18,15 +18,15 @@ func TestDistance_AdviceNamesTheSettingsThatAreTooLow(t *testing.T) {
 		roundTrip, timeout time.Duration
 		want               string
 	}{
-		"a cluster in the next region": {cluster, 40 * ms, 2 * time.Second, ""},
-		"nearby, with a tiny timeout":  {single, 2 * ms, 10 * ms, ""},
-		"on another continent":         {single, 160 * ms, 2 * time.Second, ""},
-		"a cluster there":              {cluster, 160 * ms, 2 * time.Second, fmt.Sprintf(both, 4, 5)},
-		"further away":                 {single, 300 * ms, 2 * time.Second, fmt.Sprintf(both, 6, 7)},
-		"after the advice":             {single, 300 * ms, 6 * time.Second, ""},
-		"after the advice of 0.13.0":   {single, 300 * ms, 4 * time.Second, ""},
-		"with a long pause":            {Config{Recovery: 7 * time.Second}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 6s"},
-		"without recovery":             {Config{Recovery: NoRecovery}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 3s"},
+		"a cluster in the next region":    {cluster, 40 * ms, 2 * time.Second, ""},
+		"nearby, with a tiny timeout":     {single, 2 * ms, 10 * ms, ""},
+		"on another continent":            {single, 160 * ms, 2 * time.Second, ""},
+		"a cluster on another continent":  {cluster, 160 * ms, 2 * time.Second, fmt.Sprintf(both, 4, 5)},
+		"further away":                    {single, 300 * ms, 2 * time.Second, fmt.Sprintf(both, 6, 7)},
+		"with the advised timeout":        {single, 300 * ms, 6 * time.Second, ""},
+		"with the timeout 0.13.0 advised": {single, 300 * ms, 4 * time.Second, ""},
+		"with a long pause":               {Config{Recovery: 7 * time.Second}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 6s"},
+		"without recovery":                {Config{Recovery: NoRecovery}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 3s"},
 	} {
 		if _, got, _ := strings.Cut(adviseOnDistance(c.config, c.roundTrip, c.timeout), ": set "); got != c.want {
 			t.Errorf("%s: the advice is to set %q, want %q", name, got, c.want)
@@ -34,7 +34,7 @@ func TestDistance_AdviceNamesTheSettingsThatAreTooLow(t *testing.T) {
 	}
 }
 
-func TestDistance_ClusterGetsTimeToNameItsPrimaries(t *testing.T) {
+func TestDistance_TopologyTimeoutScalesWithCheckDuration(t *testing.T) {
 	r := &recovery{store: &Store{timeout: 6 * time.Second}}
 	for _, c := range []struct{ lastCheckDuration, want time.Duration }{
 		{0, 6 * time.Second},
@@ -44,7 +44,7 @@ func TestDistance_ClusterGetsTimeToNameItsPrimaries(t *testing.T) {
 	} {
 		r.lastCheckDuration.Store(int64(c.lastCheckDuration))
 		if got := r.topologyTimeout(); got != c.want {
-			t.Errorf("after a check of %v, the timeout is %v, want %v", c.lastCheckDuration, got, c.want)
+			t.Errorf("after a check that took %v, the timeout is %v, want %v", c.lastCheckDuration, got, c.want)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func TestOpen_RejectsInvalidURLWithoutQuotingIt(t *testing.T) {
 		s, err := Open(test.url, test.mode, timeout, nil)
 		if err == nil {
 			_ = s.Close()
-			t.Errorf("%s: %s was accepted", name, test.url)
+			t.Errorf("%s: Open accepted %s, want an error", name, test.url)
 		} else if strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("%s: the error quotes the URL: %v", name, err)
 		}
@@ -38,7 +38,7 @@ func TestOpen_RejectsInvalidURLWithoutQuotingIt(t *testing.T) {
 
 func TestOpen_UnixSocket(t *testing.T) {
 	t.Parallel()
-	dir, err := os.MkdirTemp("", "redis") // t.TempDir is too long for a socket
+	dir, err := os.MkdirTemp("", "redis") // t.TempDir is too long for a socket path
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	socket := filepath.Join(dir, "socket")

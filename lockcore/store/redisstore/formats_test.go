@@ -24,8 +24,8 @@ import (
 
 var fixtureCharge = ratelimit.Charge{Project: uuid.MustParse("6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11"), Limit: 600}
 
-// openFixture returns a store with the records of a released version, a minute after they were written.
-// Of five leases, report:1 to report:3 are left.
+// openFixture returns a store loaded with records from a released version. Its clock is set to a minute after they were
+// written, when only report:1 to report:3 remain of the five leases.
 func openFixture(t *testing.T, name string) *Store {
 	t.Helper()
 	data, err := os.ReadFile("testdata/" + name + ".json")
@@ -42,7 +42,7 @@ func openFixture(t *testing.T, name string) *Store {
 	return s
 }
 
-func TestReleasedFormats_OpenWhole(t *testing.T) {
+func TestReleasedFormats_LoadIntact(t *testing.T) {
 	t.Parallel()
 	for name, holder := range map[string]string{"format1": "", "format2": "cron-3 pid 4711"} {
 		t.Run(name, func(t *testing.T) {
@@ -70,14 +70,14 @@ func TestReleasedFormats_OpenWhole(t *testing.T) {
 			} {
 				c.command.TTL = time.Minute
 				if got := decide(t, s, fixtureCharge, c.command).Lease; got.Verdict != c.want {
-					t.Errorf("%v of %s: %+v, want %v", c.command.Op, c.command.Key, got, c.want)
+					t.Errorf("%v of %s: got %+v, want %v", c.command.Op, c.command.Key, got, c.want)
 				}
 			}
 		})
 	}
 }
 
-func TestReleasedFormats_AreFreedAndKeepTheirFence(t *testing.T) {
+func TestReleasedFormats_FreeAllKeepsFencingCounter(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"format1", "format2"} {
 		s := openFixture(t, name)
@@ -87,18 +87,19 @@ func TestReleasedFormats_AreFreedAndKeepTheirFence(t *testing.T) {
 		s.setNow(storetest.T) // so that the next token comes from the record
 		got := decide(t, s, fixtureCharge, lockcore.Command{Op: lockcore.Acquire, Key: "report:3", Owner: storetest.Other, TTL: time.Minute}).Lease
 		if got.Verdict != lockcore.Granted || got.FencingToken != storetest.T.UnixMicro()+5 {
-			t.Errorf("%s: %+v, want the sixth token", name, got)
+			t.Errorf("%s: acquire after FreeAll: got %+v, want a lease with the sixth fencing token", name, got)
 		}
 	}
 }
 
-// openRelease returns a store with the append-only file of a release, at the time of its last acquire.
+// openRelease returns a store loaded from a release's append-only file, with its clock set to the time of the last
+// acquire.
 func openRelease(t *testing.T, release string) *Store {
 	t.Helper()
 	server := redistest.Start(t)
 	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", server.Addr)
 	must(t, err)
-	defer conn.Close() //nolint:errcheck // read to its end
+	defer conn.Close() //nolint:errcheck // read to EOF below
 	_, err = conn.Write(append(released.Unpack(t, release+".aof.gz"), "QUIT\r\n"...))
 	must(t, err)
 	if replies, err := io.ReadAll(conn); err != nil || bytes.Contains(replies, []byte("\n-")) {
@@ -111,7 +112,7 @@ func openRelease(t *testing.T, release string) *Store {
 	return s
 }
 
-func TestReleasedKeys_OpenWhole(t *testing.T) {
+func TestReleasedKeys_LoadIntact(t *testing.T) {
 	t.Parallel()
 	for _, release := range released.Since(released.FirstWithHistory) {
 		t.Run(release, func(t *testing.T) {
@@ -122,7 +123,7 @@ func TestReleasedKeys_OpenWhole(t *testing.T) {
 	}
 }
 
-func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
+func TestReleasedQueueAndRecords_LoadIntact(t *testing.T) {
 	t.Parallel()
 	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {
@@ -133,14 +134,14 @@ func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
 	}
 }
 
-func TestReleasedDays_OpenWhole(t *testing.T) {
+func TestReleasedDailyCounters_LoadIntact(t *testing.T) {
 	t.Parallel()
 	for _, release := range released.Since(released.FirstWithDays) {
 		t.Run(release, func(t *testing.T) { released.WantDays(t, release, openRelease(t, release)) })
 	}
 }
 
-func TestReleasedWindowsAndTotals_OpenWhole(t *testing.T) {
+func TestReleasedWindowsAndTotals_LoadIntact(t *testing.T) {
 	t.Parallel()
 	for _, release := range released.Since(released.FirstWithWindows) {
 		t.Run(release, func(t *testing.T) {
@@ -151,14 +152,14 @@ func TestReleasedWindowsAndTotals_OpenWhole(t *testing.T) {
 	}
 }
 
-func TestReleasedLevels_OpenWhole(t *testing.T) {
+func TestReleasedLevels_LoadIntact(t *testing.T) {
 	t.Parallel()
 	for _, release := range released.Since(released.FirstWithLevels) {
 		t.Run(release, func(t *testing.T) { released.WantLevels(t, release, openRelease(t, release)) })
 	}
 }
 
-func TestReleasedUsageChanges_OpenWhole(t *testing.T) {
+func TestReleasedUsageChanges_LoadIntact(t *testing.T) {
 	t.Parallel()
 	for _, release := range released.Since(released.FirstWithChanges) {
 		t.Run(release, func(t *testing.T) { released.WantChanges(t, release, openRelease(t, release)) })

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// longTimeoutKeeper opens histories with enough time for a busy machine, both for a round trip and for Close.
+// longTimeoutKeeper opens histories whose round-trip and Close timeouts are long enough for a busy machine.
 type longTimeoutKeeper struct{ config Config }
 
 func (k longTimeoutKeeper) OpenHistory(r audit.Retention) (audit.History, error) {

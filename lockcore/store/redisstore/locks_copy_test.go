@@ -20,8 +20,8 @@ func TestInspect_WorksOnAReadOnlyReplica(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close() //nolint:errcheck // it has written nothing
+	defer s.Close() //nolint:errcheck // nothing was written
 	if now, replica, err := s.Inspect(t.Context()); err != nil || !replica || time.Since(now).Abs() > time.Hour {
-		t.Errorf("got %v, %t, %v", now, replica, err)
+		t.Errorf("Inspect: got time %v, replica %t and error %v; want the current time, true and no error", now, replica, err)
 	}
 }

@@ -8,6 +8,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	_ = flag.Set("rapid.checks", "50") // once on a single server, once on a cluster; the command line overrides this
+	_ = flag.Set("rapid.checks", "50") // the checks run on both a single server and a cluster; the command line overrides this
 	suite.Main(m)
 }

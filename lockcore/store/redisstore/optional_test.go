@@ -35,7 +35,7 @@ func TestCallers_AreBoundedAndCountedOnAFullServer(t *testing.T) {
 		t.Helper()
 		charge := ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: caller, CallerLimit: 5}
 		if d, err := s.Decide(t.Context(), charge, lockcore.Command{}); err != nil || !d.Quota.Admitted || d.Quota.CallerUsed != want {
-			t.Fatalf("%+v, %v; want the caller's count to be %d", d.Quota, err, want)
+			t.Fatalf("counting a request: got %+v, %v; want the caller's count to be %d", d.Quota, err, want)
 		}
 	}
 	s.setNow(storetest.T)
@@ -47,14 +47,14 @@ func TestCallers_AreBoundedAndCountedOnAFullServer(t *testing.T) {
 	tooMany := &store.Call{Charge: last.Charge}
 	tooMany.Charge.Caller = uuid.New()
 	if s.run([]*store.Call{last, tooMany}); last.Decision.Quota.CallerUsed != 1 || tooMany.Decision.Quota.CallerUsed != 0 {
-		t.Fatalf("in one run: %+v and %+v, want only the first caller to be counted", last, tooMany)
+		t.Fatalf("two new callers in one script run: got %+v and %+v, want only the first caller to be counted", last, tooMany)
 	}
 	expect(uuid.New(), 0)
 	expect(storetest.Me, 2)
 	s.setNow(storetest.T.Add(ratelimit.Length))
 	expect(storetest.Me, 1)
 	if fields, ttl := client.HLen(t.Context(), key).Val(), client.TTL(t.Context(), key).Val(); fields != 2 || ttl <= 0 {
-		t.Errorf("in the next minute: %d fields with the TTL %v, want 2 that expire", fields, ttl)
+		t.Errorf("in the next minute: got %d fields and TTL %v, want 2 fields and a positive TTL", fields, ttl)
 	}
 }
 
@@ -69,6 +69,6 @@ func TestExport_ReadsFormat1AndNamesDamagedRecords(t *testing.T) {
 	}
 	must(t, client.Set(t.Context(), key, "damaged", 0).Err())
 	if _, err := s.Export(t.Context()); !errors.Is(err, store.ErrCorrupt) || !strings.Contains(err.Error(), key) {
-		t.Errorf("error %v, want %v with the key", err, store.ErrCorrupt)
+		t.Errorf("exporting a damaged record: got error %v, want %v naming the key", err, store.ErrCorrupt)
 	}
 }

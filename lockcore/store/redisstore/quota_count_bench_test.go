@@ -14,8 +14,8 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// BenchmarkCount measures Redis's CPU time for a forwarded request, alone and in a run of 16. The kinds of limit take
-// turns, so that other load on the machine affects all alike.
+// BenchmarkCount measures Redis's CPU time per forwarded request, both alone and in a script run of 16. It alternates
+// between the kinds of limit so that other load on the machine affects them equally.
 func BenchmarkCount(b *testing.B) {
 	const most = storetest.BenchLimit
 	charges := map[string]ratelimit.Charge{
@@ -39,7 +39,7 @@ func BenchmarkCount(b *testing.B) {
 			for b.Loop() {
 				for name, charge := range charges {
 					before := cpuSeconds(b, client)
-					countOften(b, s, charge, size, runs)
+					countRepeatedly(b, s, charge, size, runs)
 					seconds[name] += cpuSeconds(b, client) - before
 				}
 			}
@@ -51,7 +51,7 @@ func BenchmarkCount(b *testing.B) {
 	}
 }
 
-func countOften(b *testing.B, s *Store, charge ratelimit.Charge, callers, runs int) {
+func countRepeatedly(b *testing.B, s *Store, charge ratelimit.Charge, callers, runs int) {
 	charge.Project = uuid.New()
 	charge.Counter = ratelimit.Requests
 	batch := make([]*store.Call, callers)

@@ -28,7 +28,7 @@ func TestCounting(t *testing.T) {
 	})
 }
 
-func TestDay_LeavesMemoryToLeases(t *testing.T) {
+func TestDailyLimit_SkipsNewCallersWhenMemoryIsLow(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no")
 	s := openStore(t, server.URL())
@@ -38,7 +38,7 @@ func TestDay_LeavesMemoryToLeases(t *testing.T) {
 		t.Helper()
 		charge := ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: caller, CallerDayLimit: 9}
 		if got := decide(t, s, charge, lockcore.Command{}).Quota; !got.Admitted || got.CallerDayUsed != want {
-			t.Fatalf("%+v, want the caller's count for the day to be %d", got, want)
+			t.Fatalf("counting a request: got %+v, want it admitted with a daily caller count of %d", got, want)
 		}
 	}
 	fillTo := func(percent int) {
@@ -53,7 +53,7 @@ func TestDay_LeavesMemoryToLeases(t *testing.T) {
 	wantToday(storetest.Me, 1)
 	midnight := ratelimit.DayStart(storetest.T).Add(ratelimit.DayLength)
 	if left := client.TTL(t.Context(), hashTag(project)+":day").Val(); (left - time.Until(midnight)).Abs() > 10*time.Minute {
-		t.Errorf("the record expires in %v, want it to at %v", left, midnight)
+		t.Errorf("the record expires in %v, want it to expire at %v", left, midnight)
 	}
 
 	fillTo(90)
@@ -71,11 +71,11 @@ func TestDay_LeavesMemoryToLeases(t *testing.T) {
 	wantToday(storetest.Other, 1)
 }
 
-func TestDay_CountsNewCallersWhileAReplicaStalls(t *testing.T) {
+func TestDailyLimit_CountsNewCallersWhileReplicaStalls(t *testing.T) {
 	t.Parallel()
 	const limit = 16 << 20
 	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", strconv.Itoa(limit),
-		"--repl-backlog-size", "1mb") // the backlog does count, and Valkey's default is 10 MB
+		"--repl-backlog-size", "1mb") // the backlog counts as used memory, and Valkey's default is 10 MB
 	s := openStore(t, server.URL())
 	client := server.Client(t)
 

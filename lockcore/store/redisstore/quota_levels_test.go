@@ -18,11 +18,11 @@ import (
 )
 
 var (
-	twoPermits    = ratelimit.Limit{Max: 2}
-	minutesBucket = ratelimit.Limit{Period: time.Minute, Max: 600}
+	twoPermits      = ratelimit.Limit{Max: 2}
+	perMinuteBucket = ratelimit.Limit{Period: time.Minute, Max: 600}
 )
 
-func ofNewCaller(level ratelimit.Limit) ratelimit.Limit {
+func forNewCaller(level ratelimit.Limit) ratelimit.Limit {
 	level.Scope = ratelimit.PerCaller
 	level.ID = uuid.New()
 	return level
@@ -36,7 +36,7 @@ func (c customer) take(totals ...ratelimit.Total) ratelimit.Charge {
 	return ratelimit.Charge{Project: c.project, Counter: ratelimit.Requests, Totals: &ratelimit.Totals{Quotas: totals}}
 }
 
-// wantLevel sends a charge, and checks the level of its first total afterwards.
+// wantLevel sends a charge, then checks whether it was admitted and the resulting level of its first total.
 func (c customer) wantLevel(step string, charge ratelimit.Charge, admitted bool, level float64) {
 	c.Helper()
 	result := decide(c.T, c.store, charge, lockcore.Command{}).Quota
@@ -46,11 +46,11 @@ func (c customer) wantLevel(step string, charge ratelimit.Charge, admitted bool,
 	}
 
 	if result.Admitted != admitted || got != level {
-		c.Fatalf("%s: admitted: %t, at the level %v; want %t and %v", step, result.Admitted, got, admitted, level)
+		c.Fatalf("%s: got admitted=%t and level %v, want %t and %v", step, result.Admitted, got, admitted, level)
 	}
 }
 
-// endLevel renews or settles a share of a level.
+// endLevel renews or settles the amount that a request holds against a level.
 func (c customer) endLevel(level ratelimit.Limit, renewed int64, end ratelimit.End) {
 	charge := c.take(ratelimit.Total{Level: level, Renewed: renewed})
 	charge.Totals.Settles = true
@@ -73,7 +73,7 @@ func testPermits(c customer) {
 	c.at(10)
 	c.wantLevel("once the one without a renewal has expired", request, true, 2)
 
-	callers := ofNewCaller(twoPermits)
+	callers := forNewCaller(twoPermits)
 	c.wantLevel("a caller's own count", c.take(shareOf(callers, 1)), true, 1)
 	c.endLevel(callers, 0, madeAt(10, 1, 0))
 	if keys := c.client.Keys(c.Context(), hashTag(c.project)+":permits:*").Val(); len(keys) != 1 {
@@ -82,36 +82,36 @@ func testPermits(c customer) {
 }
 
 func testBucket(c customer) {
-	c.wantLevel("a first request", c.take(shareOf(minutesBucket, 500)), true, 500)
-	c.wantLevel("one that doesn't fit", c.take(shareOf(minutesBucket, 101)), false, 500)
+	c.wantLevel("a first request", c.take(shareOf(perMinuteBucket, 500)), true, 500)
+	c.wantLevel("one that doesn't fit", c.take(shareOf(perMinuteBucket, 101)), false, 500)
 
-	c.endLevel(minutesBucket, 0, ratelimit.End{Amount: 500, Used: 200})
-	c.wantLevel("after a refund, which even a full server takes", c.take(shareOf(minutesBucket, 400)), true, 600)
+	c.endLevel(perMinuteBucket, 0, ratelimit.End{Amount: 500, Used: 200})
+	c.wantLevel("after a refund, which even a full server takes", c.take(shareOf(perMinuteBucket, 400)), true, 600)
 
-	c.endLevel(minutesBucket, 0, ratelimit.End{Amount: 400, Used: 1000})
+	c.endLevel(perMinuteBucket, 0, ratelimit.End{Amount: 400, Used: 1000})
 	c.store.setNow(storetest.T.Add(time.Minute - 25*time.Millisecond))
-	c.wantLevel("in debt", c.take(shareOf(minutesBucket, 1)), false, 600.25)
+	c.wantLevel("in debt", c.take(shareOf(perMinuteBucket, 1)), false, 600.25)
 
 	key := hashTag(c.project) + ":bucket:60:" + uuid.Nil.String()
 	if ttl := c.client.TTL(c.Context(), key).Val(); ttl < time.Minute || ttl > 2*time.Minute {
-		c.Errorf("a bucket that was written with two minutes to refill expires in %v", ttl)
+		c.Errorf("a bucket that needs two minutes to refill expires in %v, want one to two minutes", ttl)
 	}
 
-	larger := minutesBucket
+	larger := perMinuteBucket
 	larger.Max = 6000
 	c.at(1)
 	c.wantLevel("after an upgrade", c.take(shareOf(larger, 1)), true, 1101)
 
 	c.at(600)
-	c.wantLevel("more than a full bucket has", c.take(shareOf(minutesBucket, 5000)), true, 5000)
-	c.wantLevel("a new caller in a full server", c.take(shareOf(ofNewCaller(minutesBucket), 5)), true, 0)
+	c.wantLevel("more than a full bucket has", c.take(shareOf(perMinuteBucket, 5000)), true, 5000)
+	c.wantLevel("a new caller in a full server", c.take(shareOf(forNewCaller(perMinuteBucket), 5)), true, 0)
 }
 
 func testLevelsTogether(c customer) {
 	request := func(cost int64) ratelimit.Charge {
 		charge := c.reserve(cost, 2000, 0)
 		charge.Limit = 3
-		charge.Totals.Quotas = append(charge.Totals.Quotas, shareOf(twoPermits, 1), shareOf(minutesBucket, cost))
+		charge.Totals.Quotas = append(charge.Totals.Quotas, shareOf(twoPermits, 1), shareOf(perMinuteBucket, cost))
 		return charge
 	}
 	batch := []*store.Call{{Charge: request(500)}, {Charge: request(200)}, {Charge: request(50)}, {Charge: request(1)}}
@@ -131,13 +131,13 @@ func testLevelsTogether(c customer) {
 	}
 }
 
-func TestBuckets_OfCallersAreBounded(t *testing.T) {
+func TestBuckets_NumberOfPerCallerBucketsIsBounded(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no")
 	c := customer{t, openAt(t, Config{URL: server.URL(), Recovery: NoRecovery}, timeout, io.Discard), server.Client(t), uuid.New()}
 	c.at(0)
 
-	// All but one of the places go to callers whose buckets are full after a second.
+	// Fill all but one entry of the index with callers whose buckets will have refilled after one second.
 	index := hashTag(c.project) + ":buckets"
 	others := make([]redis.Z, creditbucket.MaxCallers-1)
 	for i := range others {
@@ -145,7 +145,7 @@ func TestBuckets_OfCallersAreBounded(t *testing.T) {
 	}
 	must(t, c.client.ZAdd(t.Context(), index, others...).Err())
 
-	last, late := ofNewCaller(minutesBucket), ofNewCaller(minutesBucket)
+	last, late := forNewCaller(perMinuteBucket), forNewCaller(perMinuteBucket)
 	c.wantLevel("the last caller that fits", c.take(shareOf(last, 300)), true, 300)
 	c.wantLevel("a further one", c.take(shareOf(late, 300)), true, 0)
 	c.endLevel(late, 0, ratelimit.End{Used: 900})

@@ -25,7 +25,7 @@ func openRateLimits(t *testing.T, c Config) (store.Store, *testkit.Log) {
 	return s, log
 }
 
-func TestRateLimits_WorkInAFullCache(t *testing.T) {
+func TestRateLimits_WorkOnFullRedisWithEviction(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "8mb", "--maxmemory-policy", "allkeys-lru")
 	app := server.Client(t)
@@ -35,11 +35,11 @@ func TestRateLimits_WorkInAFullCache(t *testing.T) {
 	s, log := openRateLimits(t, Config{URL: server.URL(), MinReplicas: 1})
 
 	if err := s.Ping(t.Context()); err != nil || log.String() != "" {
-		t.Errorf("a full Redis that evicts, and has no file and no replica, gave the error %v and the log %q, want neither", err, log)
+		t.Errorf("Ping on a full Redis with eviction and no persistence or replica: got error %v and log %q, want neither", err, log)
 	}
 }
 
-func TestRateLimits_WriteNothingButCounts(t *testing.T) {
+func TestRateLimits_WriteOnlyCounters(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	s, _ := openRateLimits(t, Config{URL: server.URL()})
@@ -48,13 +48,13 @@ func TestRateLimits_WriteNothingButCounts(t *testing.T) {
 	charge := ratelimit.Charge{Project: uuid.New(), Limit: 5}
 	_, err := s.Decide(t.Context(), charge, lockcore.Command{Op: lockcore.Acquire, Key: "a", Owner: uuid.New(), TTL: lockcore.MinTTL})
 	if !errors.Is(err, store.ErrNotApplied) {
-		t.Errorf("an acquire gave the error %v, want ErrNotApplied", err)
+		t.Errorf("acquire: got error %v, want ErrNotApplied", err)
 	}
 
-	// A record of recovery could hide a loss from a lock store on the same server.
+	// If this store wrote a recovery record, it could hide data loss from a lock store that uses the same server.
 	for _, key := range server.Client(t).Keys(t.Context(), "*").Val() {
 		if !strings.HasSuffix(key, ":requests") {
-			t.Errorf("a ping and an acquire wrote the key %s, want only counts", key)
+			t.Errorf("a ping and an acquire wrote the key %s, want only counters", key)
 		}
 	}
 }
@@ -74,7 +74,7 @@ func TestRateLimits_PingNamesWhatToChangeInTheURL(t *testing.T) {
 	} {
 		s, _ := openRateLimits(t, c)
 		if got := fmt.Sprint(s.Ping(t.Context())); !strings.Contains(got, want) || strings.Contains(got, "GATEWAY_REDIS_MODE") {
-			t.Errorf("a ping of %+v gave %q, want %q, without GATEWAY_REDIS_MODE", c, got, want)
+			t.Errorf("Ping with %+v: got %q, want %q, without GATEWAY_REDIS_MODE", c, got, want)
 		}
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// openPaused returns a store whose recoveries last until endPause, so that no test depends on timing.
+// openPaused returns a store whose recovery pauses last until endPause is called, so that tests don't depend on timing.
 func openPaused(t testing.TB, url string, mode Mode) *Store {
 	t.Helper()
 	s := openAt(t, Config{URL: url, Mode: mode, Recovery: time.Hour}, timeout, io.Discard)
@@ -42,7 +42,8 @@ func checkAll(ctx context.Context, s *Store) error {
 	})
 }
 
-// endPause waits until the stores have noticed a loss by themselves and have put back their leases.
+// endPause waits until the stores have detected the data loss on their own and restored their leases, then ends the
+// recovery pause.
 func endPause(t testing.TB, server *redistest.Server, stores ...*Store) {
 	t.Helper()
 	for _, s := range stores {
@@ -58,7 +59,7 @@ func endPause(t testing.TB, server *redistest.Server, stores ...*Store) {
 	settle(t, stores...)
 }
 
-// worker has its own lock token for one lock.
+// worker is a client of one lock, with its own lock token.
 type worker struct {
 	store.LockID
 	owner uuid.UUID
@@ -88,7 +89,7 @@ func (w *worker) gets(t testing.TB, s *Store, op lockcore.Op, want lockcore.Verd
 	t.Helper()
 	var err error
 	if w.lease, err = w.try(s, op); err != nil || w.lease.Verdict != want {
-		t.Fatalf("%v: %+v, %v; want %v", op, w.lease, err, want)
+		t.Fatalf("%v: got %+v, %v; want %v", op, w.lease, err, want)
 	}
 	return w
 }
@@ -101,13 +102,13 @@ func (w *worker) acquires(t testing.TB, s *Store) *worker {
 func (w *worker) fails(t testing.TB, s *Store, op lockcore.Op, want error) {
 	t.Helper()
 	if got, err := w.try(s, op); !errors.Is(err, want) {
-		t.Fatalf("%v: %+v, %v; want %q", op, got, err, want)
+		t.Fatalf("%v: got %+v, %v; want error %q", op, got, err, want)
 	}
 }
 
 type holders []*worker
 
-// hundredHolders takes locks in 50 projects, through each of the stores in turn.
+// hundredHolders acquires two locks in each of 50 projects, rotating through the stores.
 func hundredHolders(t testing.TB, stores ...*Store) (all holders) {
 	t.Helper()
 	for i := range 50 {
@@ -117,7 +118,7 @@ func hundredHolders(t testing.TB, stores ...*Store) (all holders) {
 	return all
 }
 
-// secondOwners returns how many of the locks another worker can get.
+// secondOwners returns how many of the locks a rival worker can acquire.
 func (all holders) secondOwners(s *Store) (count int) {
 	for _, w := range all {
 		if got, _ := w.rival().try(s, lockcore.Acquire); got.Verdict == lockcore.Granted {
@@ -127,7 +128,7 @@ func (all holders) secondOwners(s *Store) (count int) {
 	return count
 }
 
-// keepTheirLeases checks that all leases are as they were, and can be renewed.
+// keepTheirLeases checks that every lease is unchanged and can be renewed.
 func (all holders) keepTheirLeases(t testing.TB, s *Store) {
 	t.Helper()
 	for _, w := range all {
@@ -137,22 +138,23 @@ func (all holders) keepTheirLeases(t testing.TB, s *Store) {
 			t.Fatalf("the lease is %+v, want %+v", got, want)
 		}
 		if w.gets(t, s, lockcore.Renew, lockcore.Extended).lease.FencingToken != want.FencingToken {
-			t.Fatalf("renewed %+v, want the token %d", w.lease, want.FencingToken)
+			t.Fatalf("renewal: got %+v, want fencing token %d", w.lease, want.FencingToken)
 		}
 	}
 }
 
-// survive checks that no lock gets a second owner through the first store, during a recovery or after it.
+// survive checks that no rival can acquire any of the locks through the first store, either during recovery or after
+// it.
 func (all holders) survive(t testing.TB, server *redistest.Server, stores ...*Store) {
 	t.Helper()
 	if count := all.secondOwners(stores[0]); count > 0 {
-		t.Fatalf("%d second owners of %d", count, len(all))
+		t.Fatalf("%d of %d locks got a second owner, want none", count, len(all))
 	}
 	endPause(t, server, stores...)
 	all.keepTheirLeases(t, stores[0])
 }
 
-// do sends a command whose arguments have no spaces.
+// do splits command on whitespace and sends it to the server.
 func do(t testing.TB, server *redistest.Server, command string) {
 	t.Helper()
 	var args []any
@@ -173,14 +175,15 @@ func startReplica(t testing.TB, primary *redistest.Server) *redistest.Server {
 	return replica
 }
 
-// holdBack keeps further changes from a replica.
-func holdBack(t testing.TB, replica *redistest.Server) {
+// stopReplication disconnects a replica from its primary so that it misses all later changes.
+func stopReplication(t testing.TB, replica *redistest.Server) {
 	t.Helper()
 	do(t, replica, "config set masterauth wrong")
 	do(t, replica, "client kill type master")
 }
 
-// waitForSubscribers waits until that many stores would hear of a force release.
+// waitForSubscribers waits until count stores have subscribed to release notifications, such as those for force
+// releases.
 func waitForSubscribers(t testing.TB, server *redistest.Server, count int) {
 	t.Helper()
 	client := server.Client(t)

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// useLocks acquires and releases new locks of a project, each step at a random gateway.
+// useLocks acquires and releases count new locks in a project, sending each operation to a random gateway.
 func useLocks(t *testing.T, project uuid.UUID, count int, gateways ...*Store) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(1, 0))
@@ -64,7 +64,7 @@ func TestRecovery_FreesReleasedLocksInASmallRedis(t *testing.T) {
 			// Leave 2.2 MB for connections and data, whatever this version of Redis needs for itself.
 			do(t, server, "config set maxmemory "+strconv.FormatInt(empty+2_200_000, 10))
 			do(t, server, "flushall")
-			settle(t, gateways...) // all leases are back before the last checks of the pause
+			settle(t, gateways...) // so that all leases are restored before the pause's last checks
 
 			endPause(t, server, gateways...)
 			if held := client.ZCard(t.Context(), hashTag(project)+":leases").Val(); held > 0 {
@@ -76,7 +76,7 @@ func TestRecovery_FreesReleasedLocksInASmallRedis(t *testing.T) {
 	}
 }
 
-func TestRestore_LeavesOutReleasesIfOthersHaveTakenTheMemory(t *testing.T) {
+func TestRestore_OmitsReleasesWhenOtherDataFillsMemory(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "20mb")
 	client := server.Client(t)
@@ -100,7 +100,7 @@ func TestRestore_LeavesOutReleasesIfOthersHaveTakenTheMemory(t *testing.T) {
 	wantOmitted("after the memory was taken", 1)
 }
 
-func TestRestore_BoundsTheMemoryOfReleases(t *testing.T) {
+func TestRestore_LimitsMemoryUsedByReleases(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no")
 	client := server.Client(t)
@@ -139,7 +139,8 @@ func TestReleaseCeiling_LeavesSpaceForTheReleases(t *testing.T) {
 	}
 }
 
-// slowGateway is a scene in which one gateway puts back its leases only after the other has left out its releases.
+// slowGateway is a scenario in which one gateway restores its leases only after the other has omitted its releases for
+// lack of memory.
 type slowGateway struct {
 	server          *redistest.Server
 	proxy           *redistest.Proxy
@@ -153,7 +154,7 @@ func newSlowGateway(t *testing.T) *slowGateway {
 	return &slowGateway{server, proxy, openPaused(t, proxy.URL(), Single), openPaused(t, server.URL(), Single)}
 }
 
-// loseData empties Redis, and leaves it without memory for releases. The slow gateway is cut off.
+// loseData disconnects the slow gateway, empties Redis and leaves it no memory for releases.
 func (g *slowGateway) loseData(t *testing.T) {
 	t.Helper()
 	g.proxy.Stop()
@@ -162,7 +163,7 @@ func (g *slowGateway) loseData(t *testing.T) {
 	settle(t, g.releasing)
 }
 
-func TestRecovery_SendsLeftOutReleasesAgain(t *testing.T) {
+func TestRecovery_ResendsOmittedReleases(t *testing.T) {
 	t.Parallel()
 	g := newSlowGateway(t)
 	release := func(w *worker) *worker { return w.gets(t, g.releasing, lockcore.Release, lockcore.Released) }
@@ -190,8 +191,8 @@ func TestRecovery_SendsLeftOutReleasesAgain(t *testing.T) {
 	}
 }
 
-// A client that uses its lock token again gets the lease that has come back. The old release must not end that.
-func TestRecovery_SendsNoReleaseAgainAfterThePause(t *testing.T) {
+// A client that reuses its lock token acquires the restored lease. The old release must not end that lease.
+func TestRecovery_DoesNotResendReleasesAfterPause(t *testing.T) {
 	t.Parallel()
 	g := newSlowGateway(t)
 	w := newWorker(uuid.New()).acquires(t, g.slow).gets(t, g.releasing, lockcore.Release, lockcore.Released)
@@ -203,7 +204,7 @@ func TestRecovery_SendsNoReleaseAgainAfterThePause(t *testing.T) {
 	do(t, g.server, "config set maxmemory 0")
 	w.gets(t, g.slow, lockcore.Acquire, lockcore.Extended)
 
-	// This release was sent during the pause, and arrives after it.
+	// This release was sent during the pause but arrives after it.
 	watcher := g.releasing.recovery.watch("")
 	delayed := releaseOf(w.LockID)
 	delayed.Fence = w.lease.FencingToken
@@ -214,16 +215,16 @@ func TestRecovery_SendsNoReleaseAgainAfterThePause(t *testing.T) {
 	holders{w}.keepTheirLeases(t, g.releasing)
 }
 
-func TestLeftOut_IsDroppedUnlessThePauseHasLasted(t *testing.T) {
+func TestOmittedReleases_AreDroppedIfPauseMayHaveEnded(t *testing.T) {
 	for name, c := range map[string]struct {
 		next *epoch
 		kept bool
 	}{
-		"the pause goes on":         {&epoch{id: 1, now: 9, pausedUntil: 10}, true},
-		"it was extended in time":   {&epoch{id: 1, now: 9, pausedUntil: 20}, true},
-		"it's over":                 {&epoch{id: 1, now: 10, pausedUntil: 10}, false},
-		"it may have begun again":   {&epoch{id: 1, now: 11, pausedUntil: 20}, false},
-		"another epoch has started": {&epoch{id: 8, now: 9, pausedUntil: 20}, false},
+		"the pause continues":            {&epoch{id: 1, now: 9, pausedUntil: 10}, true},
+		"the pause was extended in time": {&epoch{id: 1, now: 9, pausedUntil: 20}, true},
+		"the pause has ended":            {&epoch{id: 1, now: 10, pausedUntil: 10}, false},
+		"the pause may have restarted":   {&epoch{id: 1, now: 11, pausedUntil: 20}, false},
+		"another epoch has started":      {&epoch{id: 8, now: 9, pausedUntil: 20}, false},
 	} {
 		var l leftOutReleases
 		l.trackPause(&epoch{id: 1, now: 5, pausedUntil: 10})

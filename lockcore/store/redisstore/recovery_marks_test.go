@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// job runs a command of a scheduled job, and returns its mark.
+// job runs op as part of a scheduled job and returns the job's mark.
 func (w *worker) job(t *testing.T, s *Store, op lockcore.Op) lockcore.Result {
 	t.Helper()
 	call := w.call(op)
@@ -17,7 +17,7 @@ func (w *worker) job(t *testing.T, s *Store, op lockcore.Op) lockcore.Result {
 	return decide(t, s, call.Charge, call.Command).Mark
 }
 
-func TestRecovery_PutsBackTheMarkOfAJob(t *testing.T) {
+func TestRecovery_RestoresJobMark(t *testing.T) {
 	t.Parallel()
 	server, a, b := startPair(t)
 	earlier := newWorker(uuid.New()).acquires(t, b)
@@ -33,12 +33,12 @@ func TestRecovery_PutsBackTheMarkOfAJob(t *testing.T) {
 	}
 }
 
-func TestRecovery_PutsBackAMarkThatOnlyARepeatConfirmed(t *testing.T) {
+func TestRecovery_RestoresMarkConfirmedOnlyByRetry(t *testing.T) {
 	t.Parallel()
 	server, first, second := startPair(t)
 	w := newWorker(uuid.New()).acquires(t, first)
 	w.job(t, first, lockcore.Release)
-	must(t, first.Close()) // it knows no more than if its reply had been lost
+	must(t, first.Close()) // has the same effect as losing the reply to the release
 	confirmed := w.job(t, second, lockcore.Release)
 
 	do(t, server, "flushall")
@@ -48,7 +48,7 @@ func TestRecovery_PutsBackAMarkThatOnlyARepeatConfirmed(t *testing.T) {
 	}
 }
 
-func TestRecovery_GivesNoMarkToAnotherOwner(t *testing.T) {
+func TestRecovery_DoesNotRestoreAnotherOwnersMark(t *testing.T) {
 	t.Parallel()
 	server, a, b := startPair(t)
 	later := newWorker(uuid.New()).acquires(t, a)
@@ -57,11 +57,11 @@ func TestRecovery_GivesNoMarkToAnotherOwner(t *testing.T) {
 
 	call := later.rival().acquires(t, b).call(lockcore.Release)
 	call.Command.Job = lockcore.Job{Marked: true, Period: time.Hour, Ago: time.Hour}
-	decide(t, b, call.Charge, call.Command) // it reports an older run, and is shown the other worker's mark
+	decide(t, b, call.Charge, call.Command) // the rival reports an older run, so the reply has the first worker's mark
 
 	do(t, server, "flushall")
 	endPause(t, server, b)
 	if got := later.rival().job(t, b, lockcore.Acquire); got.Held() {
-		t.Errorf("the mark %+v was put back by a gateway that doesn't know its owner", got)
+		t.Errorf("the mark %+v was restored by a gateway that doesn't know its owner", got)
 	}
 }

@@ -16,9 +16,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 
-// TestMerge_AnyOrderOfGateways puts back versions of one lock's record, some of them twice. Redis and a
-// gateway's ledger must end up with the newest.
-func TestMerge_AnyOrderOfGateways(t *testing.T) {
+// TestMerge_NewestVersionWinsInAnyOrder restores versions of one lock's record in random order, some of them twice.
+// Both Redis and a gateway's ledger must end up with the newest version.
+func TestMerge_NewestVersionWinsInAnyOrder(t *testing.T) {
 	t.Parallel()
 	client := redistest.Start(t).Client(t)
 	type written struct {

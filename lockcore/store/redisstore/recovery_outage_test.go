@@ -11,16 +11,16 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// Not parallel, because it counts the goroutines of the process.
+// This test isn't parallel because it counts the process's goroutines.
 func TestOutage_ThousandCallsLeakNothing(t *testing.T) {
 	server := redistest.Start(t)
-	s := &scene{T: t, server: server, client: server.Client(t)}
-	c := newCaller(t, openStill(t, server.URL(), Single, shortTimeout))
+	s := &faultFixture{T: t, server: server, client: server.Client(t)}
+	c := newCaller(t, openWithStoppedClock(t, server.URL(), Single, shortTimeout))
 	thousandCalls := func() (decided int64) {
 		before := c.decided.Load()
 		var all sync.WaitGroup
 		for range 1000 {
-			all.Go(func() { _, _ = c.call(lockcore.Acquire, "key") }) // counted by call
+			all.Go(func() { _, _ = c.call(lockcore.Acquire, "key") }) // c.call records the outcome
 		}
 		all.Wait()
 		return c.decided.Load() - before
@@ -38,7 +38,7 @@ func TestOutage_ThousandCallsLeakNothing(t *testing.T) {
 	} {
 		outage.begin()
 		if got := thousandCalls(); got != 0 {
-			t.Errorf("%s: %d calls were decided", outage.name, got)
+			t.Errorf("with Redis %s: %d calls succeeded, want none", outage.name, got)
 		}
 		outage.end()
 		testkit.Eventually(t, "a thousand calls succeed after the outage", allSucceed)
@@ -50,14 +50,14 @@ func TestOutage_ThousandCallsLeakNothing(t *testing.T) {
 	s.waitForConnections(0)
 }
 
-// waitForConnections waits until the store has at most that many connections.
-func (s *scene) waitForConnections(most int) {
+// waitForConnections waits until the store has no more than limit connections.
+func (s *faultFixture) waitForConnections(limit int) {
 	s.Helper()
 	testkit.Eventually(s, "the connections are closed", func() bool {
 		clients, err := s.client.InfoMap(s.Context(), "clients").Result()
 		must(s, err)
 		connected, err := strconv.Atoi(clients["Clients"]["connected_clients"])
 		must(s, err)
-		return connected-1 <= most // without ours
+		return connected-1 <= limit // not counting the test's own connection
 	})
 }

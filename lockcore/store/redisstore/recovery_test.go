@@ -26,7 +26,7 @@ func startPair(t *testing.T) (server *redistest.Server, a, b *Store) {
 	return server, a, b
 }
 
-func TestRecovery_LeavesNoSecondOwner(t *testing.T) {
+func TestRecovery_PreventsSecondOwnerAfterDataLoss(t *testing.T) {
 	t.Parallel()
 	for name, lose := range map[string]func(*redistest.Server, testing.TB){
 		"empty restart": (*redistest.Server).RestartEmpty,
@@ -38,7 +38,7 @@ func TestRecovery_LeavesNoSecondOwner(t *testing.T) {
 			server, a, b := startPair(t)
 			var all holders
 			project := newWorker(uuid.New()).acquires(t, a).gets(t, a, lockcore.Release, lockcore.Released).Project
-			do(t, server, "save") // with the primary's record
+			do(t, server, "save") // the snapshot includes the primary's epoch record
 			for range 50 {
 				all = append(all, newWorker(project).acquires(t, b), newWorker(uuid.New()).acquires(t, a))
 			}
@@ -48,16 +48,16 @@ func TestRecovery_LeavesNoSecondOwner(t *testing.T) {
 				t.Errorf("the project has %d leases, want 51", got)
 			}
 			if r := b.Recoveries(); r.Count != 1 || r.Restored != 50 || r.Last.Restored != 50 || r.Conflicts != 0 || !r.LastConflict.IsZero() {
-				t.Errorf("%+v, want one recovery of 50 leases", r)
+				t.Errorf("Recoveries: got %+v, want one recovery of 50 leases", r)
 			}
 		})
 	}
 }
 
-func TestRecovery_NewConnectionOrOverdueCheckEndsTrust(t *testing.T) {
+func TestRecovery_DistrustsEpochAfterNewConnectionOrOverdueCheck(t *testing.T) {
 	t.Parallel()
 	s := openStore(t, redistest.Start(t).URL())
-	w, checked := &watcher{}, &epoch{received: time.Now().Add(time.Hour)} // doesn't run, so nothing checks again
+	w, checked := &watcher{}, &epoch{received: time.Now().Add(time.Hour)} // the watcher isn't started, so no new check runs
 	s.recovery.watchers[""] = w
 	if w.trusted.Store(&epoch{received: time.Now().Add(-time.Second)}); w.trustedEpoch() != unchecked {
 		t.Error("an overdue check is trusted")
@@ -70,7 +70,8 @@ func TestRecovery_NewConnectionOrOverdueCheckEndsTrust(t *testing.T) {
 	}
 }
 
-// wantOneRoundTrip retries, because Redis rejects a request after a new connection or an overdue check.
+// wantOneRoundTrip checks that Redis accepts request on the first attempt. It repeats the test until that happens,
+// because Redis does reject a request after a new connection or an overdue check.
 func wantOneRoundTrip(t *testing.T, server *redistest.Server, request func()) {
 	t.Helper()
 	client := server.Client(t)
@@ -81,13 +82,13 @@ func wantOneRoundTrip(t *testing.T, server *redistest.Server, request func()) {
 	})
 }
 
-func TestRecovery_FirstRequestOfAProjectIsOneRoundTrip(t *testing.T) {
+func TestRecovery_FirstRequestForProjectTakesOneRoundTrip(t *testing.T) {
 	t.Parallel()
 	server, a, _ := startPair(t)
 	wantOneRoundTrip(t, server, func() { newWorker(uuid.New()).acquires(t, a) })
 }
 
-func TestRecovery_InSingleModeOnAClusterWithOneShard(t *testing.T) {
+func TestRecovery_WorksInSingleModeOnOneShardCluster(t *testing.T) {
 	t.Parallel()
 	_, bus, _ := strings.Cut(redistest.FreeAddr(t), ":")
 	server := redistest.Start(t, "--cluster-enabled", "yes", "--cluster-port", bus)
@@ -100,14 +101,14 @@ func TestRecovery_InSingleModeOnAClusterWithOneShard(t *testing.T) {
 	all.survive(t, server, s)
 }
 
-func TestRecovery_Off(t *testing.T) {
+func TestRecovery_DisabledAllowsSecondOwners(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	s := openAt(t, Config{URL: server.URL(), Recovery: NoRecovery}, timeout, io.Discard)
 	all := hundredHolders(t, s)
 	do(t, server, "flushall")
 	if count := all.secondOwners(s); count != 100 {
-		t.Errorf("%d second owners, want 100", count)
+		t.Errorf("after data loss without recovery: %d locks got a second owner, want 100", count)
 	}
 }
 
@@ -125,16 +126,16 @@ func TestRecovery_AfterSentinelFailover(t *testing.T) {
 	t.Parallel()
 	servers := startSteadySentinels(t)
 	a, b := openPaused(t, servers.URL(), Sentinel), openPaused(t, servers.URL(), Sentinel)
-	holdBack(t, servers.Replica)
+	stopReplication(t, servers.Replica)
 	all := hundredHolders(t, a, b)
 	servers.Primary.Kill()
-	setDownAfter(t, servers, 1500*time.Millisecond) // they skip a replica that has been cut off for ten times as long
+	setDownAfter(t, servers, 1500*time.Millisecond) // sentinels won't promote a replica that was disconnected for ten times this long
 	all.survive(t, servers.Replica, a, b)
 }
 
 func TestRecovery_InCluster(t *testing.T) {
 	t.Parallel()
-	c := newClusterScene(t, redistest.StartCluster(t))
+	c := newClusterFixture(t, redistest.StartCluster(t))
 	replica := c.AddReplica(t, c.Nodes[0])
 	run := func(name string, test func(t *testing.T, a, b *Store)) {
 		t.Run(name, func(t *testing.T) { test(t, openPaused(t, c.URL(), Cluster), openPaused(t, c.URL(), Cluster)) })
@@ -164,18 +165,18 @@ func TestRecovery_InCluster(t *testing.T) {
 			settle(t, a, b)
 		}
 		if count := a.Recoveries().Count + b.Recoveries().Count; count > 0 {
-			t.Errorf("%d recoveries", count)
+			t.Errorf("slot migration caused %d recoveries, want 0", count)
 		}
 	})
 	run("FLUSHALL on one node", func(t *testing.T, a, b *Store) {
 		all := hundredHolders(t, a, b)
 		do(t, c.Nodes[1], "flushall")
-		newWorker(c.callerAt(t, a, 0).project).acquires(t, a) // other nodes have no pause
+		newWorker(c.callerAt(t, a, 0).project).acquires(t, a) // the other nodes don't pause
 		all.survive(t, c.Nodes[1], a, b)
 	})
 	run("failover to a lagging replica", func(t *testing.T, a, b *Store) {
 		idle, previous := c.callerAt(t, a, 0).project, a.recovery.watch(c.Nodes[0].Addr).latest.Load().id
-		holdBack(t, replica)
+		stopReplication(t, replica)
 		all := hundredHolders(t, a, b)
 		c.Nodes[0].Kill()
 		do(t, replica, "cluster failover takeover")
@@ -196,18 +197,18 @@ func TestRecovery_PauseServesOnlyHolders(t *testing.T) {
 	for _, op := range []lockcore.Op{lockcore.Acquire, lockcore.Read, lockcore.ForceRelease, lockcore.List} {
 		w.fails(t, a, op, store.ErrRecovering)
 	}
-	w.rival().fails(t, a, lockcore.Renew, store.ErrRecovering) // its lease may be on its way back
+	w.rival().fails(t, a, lockcore.Renew, store.ErrRecovering) // its lease may be about to be restored
 	if _, err := b.FreeAll(t.Context(), w.Project); !errors.Is(err, store.ErrRecovering) {
-		t.Errorf("FreeAll: %v", err)
+		t.Errorf("FreeAll during the pause: got error %v, want ErrRecovering", err)
 	}
 	w.gets(t, b, lockcore.Renew, lockcore.Extended).gets(t, b, lockcore.Release, lockcore.Released)
-	if used := decide(t, a, ratelimit.Charge{Project: w.Project, Limit: 10}, lockcore.Command{}).Quota.Used; used > 3 { // fewer if a minute has begun
+	if used := decide(t, a, ratelimit.Charge{Project: w.Project, Limit: 10}, lockcore.Command{}).Quota.Used; used > 3 { // fewer if a new minute has begun
 		t.Errorf("%d requests were counted, want only the 3 that were served", used)
 	}
 	must(t, ping(a))
 }
 
-func TestRecovery_BringsNoEndedLeaseBack(t *testing.T) {
+func TestRecovery_DoesNotRestoreEndedLeases(t *testing.T) {
 	t.Parallel()
 	t.Run("released at another gateway", func(t *testing.T) {
 		server, a, b := startPair(t)
@@ -218,7 +219,7 @@ func TestRecovery_BringsNoEndedLeaseBack(t *testing.T) {
 		endPause(t, server, b, a)
 		w.rival().acquires(t, a)
 	})
-	t.Run("released at a gateway that is gone, and Redis has lost nothing", func(t *testing.T) {
+	t.Run("released at a since-stopped gateway, with no data loss", func(t *testing.T) {
 		server, a, b := startPair(t)
 		w := newWorker(uuid.New()).acquires(t, a).gets(t, b, lockcore.Release, lockcore.Released)
 		must(t, b.Close())
@@ -238,7 +239,7 @@ func TestRecovery_BringsNoEndedLeaseBack(t *testing.T) {
 			do(t, server, "save")
 			before := a.recovery.ledger.Stats().Writes
 			must(t, errors.Join(free(b, w), b.Close()))
-			testkit.Eventually(t, "the gateway hears of it", func() bool { return a.recovery.ledger.Stats().Writes > before })
+			testkit.Eventually(t, "the gateway is notified of the release", func() bool { return a.recovery.ledger.Stats().Writes > before })
 			server.Restart(t)
 			settle(t, a)
 			w.fails(t, a, lockcore.Renew, store.ErrRecovering)
@@ -255,7 +256,7 @@ func TestRecovery_IgnoresOtherDatabases(t *testing.T) {
 		s.releases.deliver("freed " + database + " 7 7 " + hashTag(uuid.New()) + ":lease:key")
 	}
 	if got := s.Recoveries().Remembered; got != 1 {
-		t.Errorf("%d releases are remembered, want 1", got)
+		t.Errorf("the ledger holds %d releases, want 1", got)
 	}
 }
 
@@ -267,7 +268,7 @@ func TestRecovery_LateGatewayReportsConflicts(t *testing.T) {
 	displaced, kept := newWorker(uuid.New()).acquires(t, late), newWorker(uuid.New()).acquires(t, late)
 	proxy.Stop()
 	do(t, server, "flushall")
-	fresh := openPaused(t, server.URL(), Single) // takes the server for a new one
+	fresh := openPaused(t, server.URL(), Single) // mistakes the server for a fresh installation
 	second := displaced.rival().acquires(t, fresh)
 	proxy.Resume(t)
 	settle(t, late, fresh)
@@ -275,14 +276,14 @@ func TestRecovery_LateGatewayReportsConflicts(t *testing.T) {
 	endPause(t, server, late)
 	holders{kept, second}.keepTheirLeases(t, late)
 	if log.Count("may have lost data") != 1 || log.Count("ERROR", "restored=1", "conflicts=1") != 1 {
-		t.Errorf("the log:\n%s", log)
+		t.Errorf("want one data loss message and one error with restored=1 and conflicts=1, got log:\n%s", log)
 	}
 	if r := late.Recoveries(); r.LastConflict.Before(r.Last.At) {
 		t.Errorf("after a recovery with a conflict: got %+v, want the time of that conflict", r)
 	}
 }
 
-func TestRecovery_ReplyFromBeforeItIsUnknown(t *testing.T) {
+func TestRecovery_ReplyFromBeforeDataLossHasUnknownOutcome(t *testing.T) {
 	t.Parallel()
 	server, a, _ := startPair(t)
 	w := newWorker(uuid.New()).acquires(t, a)
@@ -292,7 +293,7 @@ func TestRecovery_ReplyFromBeforeItIsUnknown(t *testing.T) {
 	do(t, server, "flushall")
 	settle(t, a)
 	if a.recovery.remember(late, sent); !errors.Is(call.Err, store.ErrUnknown) {
-		t.Errorf("error %v, want %q", call.Err, store.ErrUnknown)
+		t.Errorf("reply from before the data loss: got error %v, want %q", call.Err, store.ErrUnknown)
 	}
 }
 
@@ -304,7 +305,7 @@ func TestRecovery_ManyLeasesProlongThePause(t *testing.T) {
 	do(t, server, "flushall")
 	settle(t, s)
 	if e := s.recovery.watch("").latest.Load(); e.pausedUntil-e.id < restoreHold.Microseconds() || s.Recoveries().Restored != 2*restoreBatch {
-		t.Errorf("%+v, in the epoch %s", s.Recoveries(), e.record)
+		t.Errorf("after restoring two batches: got %+v in epoch %s, want all leases restored and the pause extended", s.Recoveries(), e.record)
 	}
 }
 

@@ -23,7 +23,7 @@ var (
 	scannedSumsKey = "{audit}{usage}:" + scannedMonth.String()
 )
 
-// addProjects gives some projects usage, a row in a list, and a fencing counter.
+// addProjects gives each project from first to last some usage, a list row and a fencing counter.
 func addProjects(t *testing.T, client *redis.Client, first, last int) {
 	t.Helper()
 	const script = `for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do
@@ -37,9 +37,10 @@ func addProjects(t *testing.T, client *redis.Client, first, last int) {
 	must(t, client.HSet(t.Context(), "{audit}{usage}:periods", scannedMonth.String(), strconv.Itoa(last)+strings.Repeat(" 0", 13)).Err())
 }
 
-// pageRouter is a hook that chooses the server for each page of a scan, like a proxy that keeps its connections open.
+// pageRouter is a hook that picks the server for each page of a scan. It acts like a proxy that switches servers
+// without closing its client connections.
 type pageRouter struct {
-	key      string // the only hash whose pages count; empty for all scans
+	key      string // if set, only scans of this hash are counted and routed
 	pages    int
 	serverOf func(page int) *redis.Client // returns nil for the client's own server
 }
@@ -63,7 +64,7 @@ func (*pageRouter) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Pro
 	return next
 }
 
-// scans has each kind of scan. They return the number of projects that they have found.
+// scans holds one function for each kind of scan. Each returns the number of projects it found.
 var scans = map[string]func(context.Context, *Store) (int, error){
 	"usage": func(ctx context.Context, s *Store) (found int, err error) {
 		err = redisrecords.New(s.client).Usage().Read(ctx, usage.Selection{Periods: []usage.Period{scannedMonth}}, func(usage.Period, usage.Entry) { found++ })
@@ -110,8 +111,9 @@ func TestScan_IsCompleteOrFailsWhenItsServerChanges(t *testing.T) {
 	}
 }
 
-// A project that the scan skips in the source would be lost. One that it skips in the target would be added twice.
-func TestScan_CopyOfUsageIsExactAfterAFailover(t *testing.T) {
+// If the scan skipped a project in the source, its usage would be lost. If it skipped one in the target, its usage
+// would be counted twice.
+func TestScan_UsageCopyIsExactAfterFailover(t *testing.T) {
 	t.Parallel()
 
 	// The target is scanned twice, and only its second scan is compared with the source.

@@ -34,7 +34,7 @@ func setDownAfter(t *testing.T, servers *redistest.Sentinels, silence time.Durat
 	}
 }
 
-func TestSentinel_FailedLoginNamesItsOption(t *testing.T) {
+func TestSentinel_LoginErrorNamesPasswordOption(t *testing.T) {
 	t.Parallel()
 	servers := startSteadySentinels(t)
 	for _, sentinel := range servers.Watch {
@@ -61,7 +61,7 @@ func TestSentinel_FailsOver(t *testing.T) {
 		t.Run("primary "+name, func(t *testing.T) {
 			t.Parallel()
 			servers := startSteadySentinels(t)
-			s := openWith(t, servers.URL(), Sentinel, test.timeout) // real clock: the replica may lack the last token
+			s := openWith(t, servers.URL(), Sentinel, test.timeout) // use the real clock, since the replica may lack the last fencing token
 			load := startLoad(t, newCaller(t, s), newCaller(t, s))
 			load.settle(t)
 			test.fail(t, servers.Primary)
@@ -93,16 +93,16 @@ func TestSentinel_NotNeededOncePrimaryIsKnown(t *testing.T) {
 			t.Parallel()
 			servers := startSteadySentinels(t)
 			client := servers.Primary.Client(t)
-			connected := newCaller(t, openStill(t, servers.URL(), Sentinel, timeout))
+			connected := newCaller(t, openWithStoppedClock(t, servers.URL(), Sentinel, timeout))
 			connected.mustDecide(lockcore.Acquire, "key")
 			for _, sentinel := range servers.Watch {
 				outage.begin(t, sentinel)
 			}
 			connected.mustDecide(lockcore.Renew, "key")
 
-			late := newCaller(t, openStill(t, servers.URL(), Sentinel, shortTimeout))
+			late := newCaller(t, openWithStoppedClock(t, servers.URL(), Sentinel, shortTimeout))
 			if d, err := late.call(lockcore.Acquire, "key"); !errors.Is(err, store.ErrNotApplied) {
-				t.Errorf("without a known primary: decision %+v, error %v", d, err)
+				t.Errorf("acquire without a known primary: got %+v and error %v, want ErrNotApplied", d, err)
 			}
 			for _, sentinel := range servers.Watch {
 				outage.end(t, sentinel)
@@ -110,18 +110,19 @@ func TestSentinel_NotNeededOncePrimaryIsKnown(t *testing.T) {
 			late.recovers()
 			for _, c := range []*caller{connected, late} {
 				if applied := c.applied(client); applied != 0 {
-					t.Errorf("%d failed calls were applied", applied)
+					t.Errorf("%d failed calls were applied, want none", applied)
 				}
 			}
 		})
 	}
 }
 
-// If a dial ends earlier, the next one starts with the frozen sentinel again.
-func TestSentinel_OneDialGetsPastAFrozenOne(t *testing.T) {
+// A single dial must last long enough to get past a frozen sentinel, because the next dial would start with the same
+// sentinel again.
+func TestSentinel_SingleDialSkipsFrozenSentinel(t *testing.T) {
 	t.Parallel()
 	servers := startSteadySentinels(t)
-	url := servers.Watch[0].URL() + "?master_name=locks" // it names the others
+	url := servers.Watch[0].URL() + "?master_name=locks" // the client discovers the other sentinels through this one
 	s := openAt(t, Config{URL: url, Mode: Sentinel, Recovery: NoRecovery}, shortTimeout, io.Discard)
 	newCaller(t, s).recovers()
 	servers.Watch[0].Signal(t, syscall.SIGSTOP)
@@ -129,7 +130,7 @@ func TestSentinel_OneDialGetsPastAFrozenOne(t *testing.T) {
 	must(t, s.client.Ping(t.Context()).Err())
 }
 
-// TestSentinel_UpgradeRecipeLosesNothing runs the commands of docs/redis.md under load, without recovery.
+// TestSentinel_UpgradeRecipeLosesNothing runs the commands from docs/redis.md under load, without recovery.
 func TestSentinel_UpgradeRecipeLosesNothing(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../../docs/redis.md")
