@@ -123,7 +123,7 @@ func TestReleasedKeys_LoadIntact(t *testing.T) {
 	}
 }
 
-func TestReleasedQueueAndRecords_LoadIntact(t *testing.T) {
+func TestReleasedWaitQueueAndRecords_LoadIntact(t *testing.T) {
 	t.Parallel()
 	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {

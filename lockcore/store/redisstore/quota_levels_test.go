@@ -60,37 +60,37 @@ func (c customer) endLevel(level ratelimit.Limit, renewed int64, end ratelimit.E
 
 func testPermits(c customer) {
 	request := c.take(shareOf(twoPermits, 1))
-	c.wantLevel("the first request", request, true, 1)
-	c.wantLevel("the second", request, true, 2)
-	c.wantLevel("the third", request, false, 2)
+	c.wantLevel("first request", request, true, 1)
+	c.wantLevel("second request", request, true, 2)
+	c.wantLevel("third request", request, false, 2)
 
 	c.endLevel(twoPermits, 0, madeAt(0, 1, 0))
-	c.wantLevel("after one has ended", request, true, 2)
+	c.wantLevel("request after a permit is returned", request, true, 2)
 
 	c.at(9)
 	c.endLevel(twoPermits, 1, madeAt(0, 1, 0))
-	c.wantLevel("just before the other expires", request, false, 2)
+	c.wantLevel("request just before the unrenewed permit expires", request, false, 2)
 	c.at(10)
-	c.wantLevel("once the one without a renewal has expired", request, true, 2)
+	c.wantLevel("request after the unrenewed permit expires", request, true, 2)
 
 	callers := forNewCaller(twoPermits)
-	c.wantLevel("a caller's own count", c.take(shareOf(callers, 1)), true, 1)
+	c.wantLevel("request for a per-caller permit", c.take(shareOf(callers, 1)), true, 1)
 	c.endLevel(callers, 0, madeAt(10, 1, 0))
 	if keys := c.client.Keys(c.Context(), hashTag(c.project)+":permits:*").Val(); len(keys) != 1 {
-		c.Errorf("after the caller's request, Redis has the keys %q, want only the project's", keys)
+		c.Errorf("after the caller's request ended: got permit keys %q, want only the project's", keys)
 	}
 }
 
 func testBucket(c customer) {
-	c.wantLevel("a first request", c.take(shareOf(perMinuteBucket, 500)), true, 500)
-	c.wantLevel("one that doesn't fit", c.take(shareOf(perMinuteBucket, 101)), false, 500)
+	c.wantLevel("first request", c.take(shareOf(perMinuteBucket, 500)), true, 500)
+	c.wantLevel("request that doesn't fit in the bucket", c.take(shareOf(perMinuteBucket, 101)), false, 500)
 
 	c.endLevel(perMinuteBucket, 0, ratelimit.End{Amount: 500, Used: 200})
-	c.wantLevel("after a refund, which even a full server takes", c.take(shareOf(perMinuteBucket, 400)), true, 600)
+	c.wantLevel("request after a refund on a full server", c.take(shareOf(perMinuteBucket, 400)), true, 600)
 
 	c.endLevel(perMinuteBucket, 0, ratelimit.End{Amount: 400, Used: 1000})
 	c.store.setNow(storetest.T.Add(time.Minute - 25*time.Millisecond))
-	c.wantLevel("in debt", c.take(shareOf(perMinuteBucket, 1)), false, 600.25)
+	c.wantLevel("request while the bucket is overdrawn", c.take(shareOf(perMinuteBucket, 1)), false, 600.25)
 
 	key := hashTag(c.project) + ":bucket:60:" + uuid.Nil.String()
 	if ttl := c.client.TTL(c.Context(), key).Val(); ttl < time.Minute || ttl > 2*time.Minute {
@@ -100,11 +100,11 @@ func testBucket(c customer) {
 	larger := perMinuteBucket
 	larger.Max = 6000
 	c.at(1)
-	c.wantLevel("after an upgrade", c.take(shareOf(larger, 1)), true, 1101)
+	c.wantLevel("request after the bucket's capacity is raised", c.take(shareOf(larger, 1)), true, 1101)
 
 	c.at(600)
-	c.wantLevel("more than a full bucket has", c.take(shareOf(perMinuteBucket, 5000)), true, 5000)
-	c.wantLevel("a new caller in a full server", c.take(shareOf(forNewCaller(perMinuteBucket), 5)), true, 0)
+	c.wantLevel("oversized request against a full bucket", c.take(shareOf(perMinuteBucket, 5000)), true, 5000)
+	c.wantLevel("request from a new caller on a full server", c.take(shareOf(forNewCaller(perMinuteBucket), 5)), true, 0)
 }
 
 func testLevelsTogether(c customer) {
@@ -116,7 +116,7 @@ func testLevelsTogether(c customer) {
 	}
 	batch := []*store.Call{{Charge: request(500)}, {Charge: request(200)}, {Charge: request(50)}, {Charge: request(1)}}
 	if runs := len(c.store.group(batch)); runs != 1 {
-		c.Errorf("the calls take %d runs, want 1", runs)
+		c.Errorf("grouping the batch: got %d script runs, want 1", runs)
 	}
 
 	c.store.run(batch)
@@ -125,7 +125,7 @@ func testLevelsTogether(c customer) {
 	} {
 		got := batch[i].Decision.Quota
 		if got.Taken != want || got.Used != want.At(1) {
-			c.Errorf("after request %d, the minute has %d requests, the quota %d credits, the permits %d and the bucket %d; want %d, %d, %[6]d and %[7]d; error %v",
+			c.Errorf("request %d: got %d requests this minute, %d quota credits, %d permits and %d bucket credits; want %d, %d, %[6]d and %[7]d; error %v",
 				i+1, got.Used, got.Taken.At(0), got.Taken.At(1), got.Taken.At(2), want.At(1), want.At(0), batch[i].Err)
 		}
 	}
@@ -146,16 +146,16 @@ func TestBuckets_NumberOfPerCallerBucketsIsBounded(t *testing.T) {
 	must(t, c.client.ZAdd(t.Context(), index, others...).Err())
 
 	last, late := forNewCaller(perMinuteBucket), forNewCaller(perMinuteBucket)
-	c.wantLevel("the last caller that fits", c.take(shareOf(last, 300)), true, 300)
-	c.wantLevel("a further one", c.take(shareOf(late, 300)), true, 0)
+	c.wantLevel("request from the last caller that fits in the index", c.take(shareOf(last, 300)), true, 300)
+	c.wantLevel("request from a caller that doesn't fit in the index", c.take(shareOf(late, 300)), true, 0)
 	c.endLevel(late, 0, ratelimit.End{Used: 900})
-	c.wantLevel("the further one, after its true cost", c.take(shareOf(late, 300)), true, 0)
-	c.wantLevel("the known caller", c.take(shareOf(last, 301)), false, 300)
+	c.wantLevel("request from the untracked caller after a settlement", c.take(shareOf(late, 300)), true, 0)
+	c.wantLevel("request that doesn't fit in the tracked caller's bucket", c.take(shareOf(last, 301)), false, 300)
 
 	c.at(1)
-	c.wantLevel("once the others' buckets are full", c.take(shareOf(late, 300)), true, 300)
+	c.wantLevel("request from the untracked caller after the other buckets have refilled", c.take(shareOf(late, 300)), true, 300)
 	size, ttl := c.client.ZCard(t.Context(), index).Val(), c.client.TTL(t.Context(), index).Val()
 	if size != 2 || ttl <= 0 || ttl > 30*time.Second {
-		t.Errorf("the index has %d buckets and expires in %v, want 2, and 30 seconds at most", size, ttl)
+		t.Errorf("the index has %d buckets and expires in %v, want 2 buckets and expiry within 30 seconds", size, ttl)
 	}
 }

@@ -70,8 +70,8 @@ func TestRecovery_DistrustsEpochAfterNewConnectionOrOverdueCheck(t *testing.T) {
 	}
 }
 
-// wantOneRoundTrip checks that Redis accepts request on the first attempt. It repeats the test until that happens,
-// because Redis does reject a request after a new connection or an overdue check.
+// wantOneRoundTrip calls request until Redis accepts it in a single round trip. One try isn't enough, because Redis
+// rejects a request after a new connection or an overdue check.
 func wantOneRoundTrip(t *testing.T, server *redistest.Server, request func()) {
 	t.Helper()
 	client := server.Client(t)
