@@ -14,26 +14,26 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// behavior is a set of faults of a balancer, or of the gateway behind it.
+// behavior is a set of faults in a balancer or in the gateway behind it.
 type behavior int
 
 const (
 	// These affect connections.
 	refusesNew    behavior = 1 << iota
-	dropsNew               // the packets of new connections get no response
-	slowHandshake          // TLS takes five seconds
+	dropsNew               // packets for new connections are dropped
+	slowHandshake          // the TLS handshake takes five seconds
 	closesIdle
 
 	// These affect requests.
-	gives502
-	gives503
-	gives504
-	lacksStore // the gateway waits for its store if the client lets it, and then gives 503
+	returns502
+	returns503
+	returns504
+	lacksStore // the gateway waits for its store if the client allows it, then returns 503
 	freezes
-	isStranger // another server has the address, and responds with 200 to everything
+	isWrongServer // an unrelated server has taken over the address and returns 200 for everything
 
-	// onlyOldConnections spares the requests on connections that are opened during the scene. A TCP balancer does
-	// that once it has dropped a gateway.
+	// onlyOldConnections limits the faults to connections opened before the scenario began. A TCP balancer behaves this
+	// way after it takes a gateway out of rotation.
 	onlyOldConnections
 
 	refuses  = refusesNew | closesIdle
@@ -51,18 +51,18 @@ type balancer struct {
 
 	mu       sync.Mutex
 	behavior behavior
-	isOld    map[string]bool // by the client's address, for each connection so far
+	isOld    map[string]bool // one entry per connection seen so far, keyed by client address
 }
 
 func startBalancer(n *network, ip string) *balancer {
 	b := &balancer{network: n, address: net.JoinHostPort(ip, n.port), isOld: map[string]bool{}}
 	b.server = &http.Server{Handler: b, ErrorLog: n.logger(), ReadHeaderTimeout: maxWait}
 	n.t.Cleanup(func() { _ = b.server.Close() })
-	b.behave(0)
+	b.setBehavior(0)
 	return b
 }
 
-func (b *balancer) behave(next behavior) {
+func (b *balancer) setBehavior(next behavior) {
 	b.mu.Lock()
 	previous := b.behavior
 	b.behavior = next
@@ -88,7 +88,7 @@ func (b *balancer) behave(next behavior) {
 
 func (b *balancer) open() error {
 	var config net.ListenConfig
-	config.SetMultipathTCP(false) // such a socket takes no filter
+	config.SetMultipathTCP(false) // MPTCP sockets don't support filters
 	listener, err := config.Listen(b.t.Context(), "tcp", b.address)
 	if err != nil {
 		return err
@@ -96,13 +96,13 @@ func (b *balancer) open() error {
 
 	b.listener = listener
 	if b.tls != nil {
-		listener = tls.NewListener(listener, &tls.Config{GetConfigForClient: b.shakeHands})
+		listener = tls.NewListener(listener, &tls.Config{GetConfigForClient: b.handshakeConfig})
 	}
 	go b.server.Serve(listener) //nolint:errcheck // it ends when the listener is closed
 	return nil
 }
 
-// dropPackets makes a listener ignore all packets, or ends that. Its open connections aren't affected.
+// dropPackets starts or stops dropping all packets sent to a listener. Open connections aren't affected.
 func dropPackets(listener net.Listener, drop bool) error {
 	raw, err := listener.(syscall.Conn).SyscallConn() //nolint:errcheck // it's a TCP listener
 	if err != nil {
@@ -120,14 +120,14 @@ func dropPackets(listener net.Listener, drop bool) error {
 	return err
 }
 
-func (b *balancer) shakeHands(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+func (b *balancer) handshakeConfig(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 	if b.behaviorFor(hello.Conn.RemoteAddr().String()).has(slowHandshake) {
 		wait.Sleep(hello.Context(), 5*time.Second)
 	}
 	return b.tls, nil
 }
 
-// markOld notes which connections are open when the scene begins.
+// markOld records which connections are open when the scenario begins.
 func (b *balancer) markOld() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -150,16 +150,16 @@ func (b *balancer) behaviorFor(client string) behavior {
 }
 
 func (b *balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	b.note("%s gets %s from %s, with %s", b.address, r.Method, r.RemoteAddr, r.Proto)
+	b.logEvent("%s gets %s from %s, with %s", b.address, r.Method, r.RemoteAddr, r.Proto)
 	b.waitWhile(func() bool { return b.behaviorFor(r.RemoteAddr).has(freezes) })
 
 	switch now := b.behaviorFor(r.RemoteAddr); {
 	case now.has(freezes): // the test has ended
-	case now.has(gives502):
+	case now.has(returns502):
 		w.WriteHeader(http.StatusBadGateway)
-	case now.has(gives503):
+	case now.has(returns503):
 		w.WriteHeader(http.StatusServiceUnavailable)
-	case now.has(gives504):
+	case now.has(returns504):
 		w.WriteHeader(http.StatusGatewayTimeout)
 	case now.has(lacksStore):
 		if r.Header.Get("Prefer") != "wait=0" {
@@ -167,7 +167,7 @@ func (b *balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		w.WriteHeader(http.StatusServiceUnavailable)
 		fmt.Fprint(w, `{"code":"lock_service_unavailable","outcome":"not_applied"}`)
-	case now.has(isStranger):
+	case now.has(isWrongServer):
 		fmt.Fprint(w, `{"status":"ok"}`)
 	default:
 		b.forward(w, r)

@@ -17,37 +17,37 @@ import (
 )
 
 const (
-	// faultDelay is the time from the first acquire to the fault. The first renewals come a moment later, partly before the
-	// load balancer has noticed anything.
+	// faultDelay is the time from the first acquire to the fault. The first renewals follow shortly, some of them before
+	// the load balancer notices the fault.
 	faultDelay = 8 * time.Second
 
 	deployedTTL = 30
 
-	// impatientHolders is how many holders give up after one failed renewal, as the SDKs of Volcano do. Half of their
-	// renewals reach each gateway.
-	impatientHolders = 6
+	// noRetryHolders is the number of holders that give up after one failed renewal, as Volcano's SDKs do. Each gateway
+	// receives half of their renewals.
+	noRetryHolders = 6
 )
 
-// deployedScene is a fault of whole gateways. All clients play it together, and each has to keep its lock.
-type deployedScene struct {
+// deployedScenario is a fault that affects real gateway processes. All clients run together, and each must keep its lock.
+type deployedScenario struct {
 	name     string
-	balancer recipe
-	inject   func(*deployment) // may last until the fault is over
+	balancer balancerConfig
+	inject   func(*deployment) // may block until the fault is over
 }
 
-var deployedScenes = []deployedScene{
-	{"cut-off-refused", ofTheManual, refuseLink},
-	{"cut-off-dropped", ofTheManual, dropLink},
+var deployedScenarios = []deployedScenario{
+	{"cut-off-refused", documentedHAProxy, refuseLink},
+	{"cut-off-dropped", documentedHAProxy, dropLink},
 	{"cut-off-refused-one-backend", oneBackend, refuseLink},
 	{"cut-off-dropped-one-backend", oneBackend, dropLink},
-	{"all-cut-off-briefly", ofTheManual, refuseAllLinksBriefly},
+	{"all-cut-off-briefly", documentedHAProxy, refuseAllLinksBriefly},
 	{"only-gateway-restarts-during-download", noBalancer, restartDuringDownload},
 }
 
 func refuseLink(d *deployment) { d.gateways[0].link.Stop() }
 
 func dropLink(d *deployment) {
-	silent := listenLocally(d.t) // the system accepts connections, but nothing reads from them
+	silent := listenLocally(d.t) // the kernel accepts connections, but nothing reads from them
 	d.gateways[0].link.MoveTo(silent.Addr().String())
 }
 
@@ -74,31 +74,31 @@ func restartDuringDownload(d *deployment) {
 	g.start(d.t)
 }
 
-// playDeployed plays the matching scenes side by side, and returns their number.
-func playDeployed(t *testing.T, selected *regexp.Regexp, programs func() []program) (played int) {
-	var plays sync.WaitGroup
-	defer plays.Wait()
+// runDeployed runs the matching scenarios concurrently and returns how many it ran.
+func runDeployed(t *testing.T, selected *regexp.Regexp, programs func() []program) (ran int) {
+	var subtests sync.WaitGroup
+	defer subtests.Wait()
 
-	for _, s := range deployedScenes {
+	for _, s := range deployedScenarios {
 		if !selected.MatchString("connections/" + s.name + "/") {
 			continue
 		}
 
-		played++
+		ran++
 		all := programs()
-		playBeside(t, &plays, s.name, func(t *testing.T, onHolding func()) { s.play(t, all, onHolding) })
+		startSubtest(t, &subtests, s.name, func(t *testing.T, onHolding func()) { s.runScenario(t, all, onHolding) })
 	}
-	return played
+	return ran
 }
 
-// playBeside starts a subtest, and returns when that has called onStarted. If all scenes started at once, their workers would
-// miss their deadlines.
-func playBeside(t *testing.T, plays *sync.WaitGroup, name string, play func(t *testing.T, onStarted func())) {
+// startSubtest starts a concurrent subtest and returns once it calls onStarted. If all scenarios started together, their
+// workers would miss their deadlines.
+func startSubtest(t *testing.T, subtests *sync.WaitGroup, name string, test func(t *testing.T, onStarted func())) {
 	started := make(chan struct{})
 	onStarted := sync.OnceFunc(func() { close(started) })
-	plays.Go(func() {
+	subtests.Go(func() {
 		defer onStarted()
-		t.Run(name, func(t *testing.T) { play(t, onStarted) })
+		t.Run(name, func(t *testing.T) { test(t, onStarted) })
 	})
 	<-started
 }
@@ -107,26 +107,26 @@ func gatewayOf(programs []program) string {
 	return programs[slices.IndexFunc(programs, func(p program) bool { return p.client == gatewayRun })].gateway
 }
 
-func (s deployedScene) play(t *testing.T, programs []program, onHolding func()) {
+func (s deployedScenario) runScenario(t *testing.T, programs []program, onHolding func()) {
 	d := deploy(t, gatewayOf(programs), s.balancer)
 	if s.balancer != noBalancer {
-		d.wantNoRepeatAtTheAPI()
+		d.wantNoAPIRetries()
 	}
 
 	// The workers use the network only for its name server and its log.
-	n := newNetwork(t, scene{withoutTLS: true}, d.url)
+	n := newNetwork(t, scenario{withoutTLS: true}, d.url)
 	n.environ = append(n.environ, "LOCKS_URL="+d.url)
 	began := time.Now()
-	workers := d.hold(programs, scene{ttl: deployedTTL}, n)
+	workers := d.hold(programs, scenario{ttl: deployedTTL}, n)
 	end := time.Now().Add(seconds(deployedTTL + 3))
 	onHolding()
 
-	var impatient sync.WaitGroup
-	defer impatient.Wait()
+	var renewals sync.WaitGroup
+	defer renewals.Wait()
 	if s.balancer != oneBackend {
-		for range impatientHolders {
-			renew := d.holdImpatiently()
-			impatient.Go(func() { renew(began.Add(faultDelay + 100*time.Millisecond)) })
+		for range noRetryHolders {
+			renew := d.holdWithoutRetries()
+			renewals.Go(func() { renew(began.Add(faultDelay + 100*time.Millisecond)) })
 		}
 	}
 
@@ -136,14 +136,14 @@ func (s deployedScene) play(t *testing.T, programs []program, onHolding func()) 
 	d.wantKept(workers)
 }
 
-// holder is a worker that has got its lock.
+// holder is a worker that has acquired its lock.
 type holder struct {
 	*worker
 	fencingToken int64
 }
 
-// hold lets each program acquire a lock.
-func (d *deployment) hold(programs []program, s scene, n *network) (holders []holder) {
+// hold starts each program and waits until it holds a lock.
+func (d *deployment) hold(programs []program, s scenario, n *network) (holders []holder) {
 	for _, p := range programs {
 		holders = append(holders, holder{worker: p.start(d.t, s, n, d.key)})
 	}
@@ -155,17 +155,17 @@ func (d *deployment) hold(programs []program, s scene, n *network) (holders []ho
 	return holders
 }
 
-// wantKept checks that the holders still have their locks, and ends their work.
+// wantKept checks that the holders still hold their locks, then tells them to finish.
 func (d *deployment) wantKept(holders []holder) {
 	for i, h := range holders {
 		if lock := d.read(h.lock); !lock.Held || lock.FencingToken != h.fencingToken {
-			d.t.Errorf("the client %s has lost its lock, want it kept", clientNames[i])
+			d.t.Errorf("the %s client lost its lock, want it kept", clientNames[i])
 		}
 		h.proceed()
 	}
 }
 
-// read reads a lock at the last gateway, which has its link again when a scene ends.
+// read reads a lock through the last gateway, which can always reach Redis by the end of a scenario.
 func (d *deployment) read(key string) locks.Lock {
 	scheme, _, _ := strings.Cut(d.url, "://")
 	client := locks.New(scheme+"://"+d.gateways[len(d.gateways)-1].address, d.key)
@@ -176,21 +176,21 @@ func (d *deployment) read(key string) locks.Lock {
 	return lock
 }
 
-// holdImpatiently acquires a lock. The function that it returns renews it at a time, and again a third of the TTL later,
-// without a Prefer header or a retry.
-func (d *deployment) holdImpatiently() (renew func(first time.Time)) {
+// holdWithoutRetries acquires a lock. The returned function renews it at the given time and again a third of the TTL later,
+// with no Prefer header and no retries.
+func (d *deployment) holdWithoutRetries() (renew func(first time.Time)) {
 	path := "/locks/" + rand.Text() + "/lease"
 	header := http.Header{"X-Volcano-Lock-Token": {uuid.NewString()}}
 	succeeds := func(method string) bool {
 		response, err := d.send(method, path, header)
 		if err != nil {
-			d.t.Errorf("the %s of a client that never retries got %v, want its lease", method, err)
+			d.t.Errorf("%s from a client that never retries: got error %v, want a lease", method, err)
 			return false
 		}
 
 		_ = response.Body.Close()
 		if !strings.HasPrefix(response.Status, "2") {
-			d.t.Errorf("the %s of a client that never retries got %s, want its lease", method, response.Status)
+			d.t.Errorf("%s from a client that never retries: got status %s, want a lease", method, response.Status)
 			return false
 		}
 		return true
@@ -205,8 +205,8 @@ func (d *deployment) holdImpatiently() (renew func(first time.Time)) {
 	}
 }
 
-// wantNoRepeatAtTheAPI checks that the balancer repeats only renewals, and no other PATCH that gets 503.
-func (d *deployment) wantNoRepeatAtTheAPI() {
+// wantNoAPIRetries checks that the balancer doesn't retry a PATCH to the API after a 503. It may retry only renewals.
+func (d *deployment) wantNoAPIRetries() {
 	paths := []string{"/orders", "/locksmiths", "/doors/locks/front/lease"}
 	for _, path := range paths {
 		response, err := d.send(http.MethodPatch, path, nil)
@@ -215,6 +215,6 @@ func (d *deployment) wantNoRepeatAtTheAPI() {
 	}
 
 	if got := d.patches.Load(); got != int64(len(paths)) {
-		d.t.Errorf("a PATCH for each of %q has reached the API %d times in all, want each once", paths, got)
+		d.t.Errorf("one PATCH to each of %q: the API received %d requests, want one per path", paths, got)
 	}
 }

@@ -23,25 +23,25 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// recipe says what is in front of the gateways.
-type recipe int
+// balancerConfig selects the load balancer in front of the gateways.
+type balancerConfig int
 
 const (
-	noBalancer  recipe = iota // there is only one gateway
-	ofTheManual               // the haproxy of docs/locks-only.md
-	oneBackend                // the same, without its preference for gateways that reach the store
+	noBalancer        balancerConfig = iota // a single gateway
+	documentedHAProxy                       // haproxy, configured as in docs/locks-only.md
+	oneBackend                              // the same, but without preferring gateways that can reach the store
 )
 
-// deployment is gateways on one Redis, in front of an API.
+// deployment is a set of gateways that share one Redis and forward to an API.
 type deployment struct {
 	t        *testing.T
 	url, key string
 	secret   string
-	redis    string // its address
+	redis    string // Redis address
 	gateways []*deployedGateway
 	patches  atomic.Int64 // number of PATCH requests that have reached the API
 
-	client *http.Client // oneShot, or its like with TLS
+	client *http.Client // oneShot, or its TLS equivalent
 	trust  *tls.Config  // nil without TLS
 }
 
@@ -49,14 +49,14 @@ type deployment struct {
 type deployedGateway struct {
 	binary         string
 	settings       harness.Settings
-	openFiles      int // its ulimit -n; 0 for that of the test
+	openFiles      int // ulimit -n; 0 inherits the test's limit
 	address, admin string
-	link           *redistest.Proxy // its own way to Redis
+	link           *redistest.Proxy // this gateway's own proxy to Redis
 	process        *harness.Process
 	log            *testkit.Log
 }
 
-// newDeployment starts a Redis, without gateways.
+// newDeployment starts Redis and returns a deployment with no gateways.
 func newDeployment(t *testing.T) *deployment {
 	secret := harness.NewSecret()
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
@@ -70,13 +70,13 @@ func (d *deployment) addGateway(binary, upstream string) *deployedGateway {
 	g.settings = harness.Settings{
 		"GATEWAY_ADDR": g.address, "GATEWAY_ADMIN_ADDR": g.admin, "GATEWAY_STORE": g.link.URL(),
 		"GATEWAY_JWT_SECRET": d.secret, "GATEWAY_UPSTREAM": upstream,
-		"GATEWAY_SHUTDOWN_TIMEOUT": "18s", // from the fault until after gateway run would stop its command
+		"GATEWAY_SHUTDOWN_TIMEOUT": "18s", // lasts from the fault until after `gateway run` would stop its command
 	}
 	d.gateways = append(d.gateways, g)
 	return g
 }
 
-func deploy(t *testing.T, binary string, balancer recipe) *deployment {
+func deploy(t *testing.T, binary string, balancer balancerConfig) *deployment {
 	d := newDeployment(t)
 	api := httptest.NewServer(http.HandlerFunc(d.serveAPI))
 	t.Cleanup(api.Close)
@@ -90,13 +90,13 @@ func deploy(t *testing.T, binary string, balancer recipe) *deployment {
 	return d
 }
 
-// freeAddress returns an unused port at the IP address that the workers' name server gives.
+// freeAddress returns an address with an unused port on the IP that the workers' name server returns.
 func freeAddress(t *testing.T) string {
 	_, port, _ := net.SplitHostPort(redistest.FreeAddr(t)) // that address is valid
 	return net.JoinHostPort(addressA, port)
 }
 
-// serveAPI gives 503 to a PATCH, and a download that never ends to any other request.
+// serveAPI responds to a PATCH with 503, and to any other request with an endless download.
 func (d *deployment) serveAPI(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodPatch {
 		d.patches.Add(1)
@@ -118,8 +118,8 @@ func (g *deployedGateway) start(t *testing.T) {
 	g.process, g.log = startServer(t, cmd, "http://"+g.admin+"/readyz", http.StatusOK)
 }
 
-// startHAProxy runs the recipe of the checkout's manual, and returns its address.
-func (d *deployment) startHAProxy(balancer recipe) string {
+// startHAProxy starts haproxy with the configuration from the checkout's manual and returns its address.
+func (d *deployment) startHAProxy(balancer balancerConfig) string {
 	page, err := os.ReadFile(*source + "/docs/locks-only.md")
 	must(d.t, err)
 	_, config, _ := strings.Cut(string(page), "haproxy.cfg <<'END'\n")
@@ -141,8 +141,8 @@ func (d *deployment) startHAProxy(balancer recipe) string {
 	return address
 }
 
-// startServer starts a process that ends with the test, and waits until a URL gives a status. It also returns the
-// process's log, and shows it if the test fails.
+// startServer starts a process that runs until the test ends, and waits until url returns the given status. It also
+// returns the process's log, which is printed if the test fails.
 func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) (*harness.Process, *testkit.Log) {
 	log := &testkit.Log{}
 	cmd.Stderr = log
@@ -162,11 +162,11 @@ func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) (*harness.
 
 const oneShotTimeout = 15 * time.Second
 
-// oneShot never repeats a request, since it has no idle connections. Its timeout is the one that docs/reference/lock-api.md asks for, but
-// only until the response begins.
+// oneShot never retries a request, because it keeps no idle connections. It uses the timeout that
+// docs/reference/lock-api.md recommends, but only for the response headers.
 var oneShot = &http.Client{Transport: &http.Transport{DisableKeepAlives: true, ResponseHeaderTimeout: oneShotTimeout}}
 
-// send sends a request as a client does. Unless it's a GET, its body asks for a lease.
+// send sends an authenticated request. Unless the method is GET, the body requests a lease.
 func (d *deployment) send(method, path string, header http.Header) (*http.Response, error) {
 	body := ""
 	if method != http.MethodGet {

@@ -1,7 +1,7 @@
 // Package connections tests that clients keep their locks through DNS and connection failures. The conformance suite
 // can't cover this because it runs on virtual time without sockets.
 //
-// A scenario (see the scene type) is a timeline of how the gateway's DNS name and two load balancers behave. Each
+// A scenario is a timeline of how the gateway's DNS name and two load balancers behave. Each
 // client runs it in a separate process, with its own name server and balancers on loopback. All balancers lead to one
 // real gateway, which the test uses to see whether the client kept its lock.
 //
@@ -28,7 +28,7 @@
 // If the last release reliably keeps its lock in a scenario, the next release must too. To run a new scenario with the
 // last release's clients, gateways and haproxy configuration:
 //
-//	go test -v -scenes connections/SCENE -clients /path/to/its/checkout
+//	go test -v -scenes connections/SCENARIO -clients /path/to/its/checkout
 //
 // The tests require Linux for its loopback addresses and socket filters.
 package connections

@@ -33,14 +33,14 @@ const (
 // network is everything between one worker and the gateway.
 type network struct {
 	t        *testing.T
-	environ  []string    // leads a worker here
+	environ  []string    // environment that points a worker at this network
 	port     string      // the port of both balancers
-	tls      *tls.Config // nil in a scene without TLS
+	tls      *tls.Config // nil in a scenario without TLS
 	gateway  *httputil.ReverseProxy
 	a, b     *balancer
-	released chan struct{} // gets a value when the gateway has responded to a release
+	released chan struct{} // signaled when the gateway responds to a release
 
-	// With TLS, these let a gateway use the balancers' certificate, and the test trust it.
+	// With TLS, these let a gateway serve the balancers' certificate and let the test trust it.
 	certificateFile, keyFile string
 	trust                    *tls.Config
 
@@ -51,14 +51,14 @@ type network struct {
 	events      []string // shown if the test fails
 }
 
-func newNetwork(t *testing.T, s scene, gatewayURL string) *network {
+func newNetwork(t *testing.T, s scenario, gatewayURL string) *network {
 	target, err := url.Parse(gatewayURL)
 	must(t, err)
 	n := &network{t: t, gateway: httputil.NewSingleHostReverseProxy(target), released: make(chan struct{}, 1), created: time.Now()}
 	n.gateway.ErrorLog = n.logger()
 	t.Cleanup(n.showEvents)
 
-	// The balancers take the port of the name server. So no other test gets it while they refuse connections.
+	// The balancers reuse the name server's port number, so that no other test can take it while they refuse connections.
 	names := n.listen(n.serveAddresses)
 	_, n.port, _ = net.SplitHostPort(names)
 	n.environ = []string{"NAMES_PORT=" + n.port, "DNS_SERVER=" + n.listen(n.serveDNS)}
@@ -78,7 +78,7 @@ func newNetwork(t *testing.T, s scene, gatewayURL string) *network {
 	return n
 }
 
-// useTLS makes a certificate that the worker trusts. Like most balancers, ours offer HTTP/2.
+// useTLS creates a certificate that the worker trusts. Like most balancers, ours offer HTTP/2.
 func (n *network) useTLS() {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	must(n.t, err)
@@ -123,7 +123,7 @@ func (n *network) listen(serve func(net.Conn)) string {
 	return listener.Addr().String()
 }
 
-// follow enters the first state now, and each of the others at its time, which counts from zero.
+// follow enters the first state immediately and each later one at its scheduled time, measured from zero.
 func (n *network) follow(states []state, zero time.Time) {
 	n.a.markOld()
 	n.enter(states[0])
@@ -140,28 +140,28 @@ func (n *network) follow(states []state, zero time.Time) {
 }
 
 func (n *network) enter(s state) {
-	n.note("the state of second %d begins", s.from)
-	n.a.behave(s.a)
-	n.b.behave(s.b)
+	n.logEvent("the state of second %d begins", s.from)
+	n.a.setBehavior(s.a)
+	n.b.setBehavior(s.b)
 	n.setName(s.name)
 }
 
-// waitWhile returns when the condition is false, or the test has ended.
+// waitWhile blocks until the condition is false or the test ends.
 func (n *network) waitWhile(condition func() bool) {
 	for condition() && n.t.Context().Err() == nil {
 		time.Sleep(100 * time.Millisecond)
 	}
 }
 
-func (n *network) note(format string, args ...any) {
+func (n *network) logEvent(format string, args ...any) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.events = append(n.events, fmt.Sprintf("%5.1f s  ", time.Since(n.created).Seconds())+fmt.Sprintf(format, args...))
 }
 
-// Write notes a line of the worker or of a server as an event.
+// Write records a line of output from the worker or a server as an event.
 func (n *network) Write(line []byte) (int, error) {
-	n.note("%s", bytes.TrimSpace(line))
+	n.logEvent("%s", bytes.TrimSpace(line))
 	return len(line), nil
 }
 

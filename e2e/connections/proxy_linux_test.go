@@ -9,7 +9,7 @@ import (
 	"net/http"
 )
 
-// useProxy gives the worker a forward proxy, and takes its name server away, so that it has no other way.
+// useProxy gives the worker a forward proxy and breaks its name server, so that it can't bypass the proxy.
 func (n *network) useProxy() {
 	proxy := "http://" + n.listen(n.serveProxy)
 	broken := n.listen(func(net.Conn) {})

@@ -12,61 +12,61 @@ import (
 )
 
 const (
-	// stalledOpenFiles is the gateway's ulimit -n in these scenes. With hungOpenFiles, the descriptors for upstreams would run out
-	// while most of the listener is still free.
+	// stalledOpenFiles is the gateway's ulimit -n in these scenarios. With hungOpenFiles, the gateway would run out of
+	// descriptors for upstreams while the listener was still mostly empty.
 	stalledOpenFiles    = 2048
 	stalledListenerSize = stalledOpenFiles / 2
 
-	stalledRequests = stalledListenerSize * 3 / 2 // number of requests that come fast
-	leastStalled    = stalledListenerSize * 2 / 3 // a little less than forwarded requests may have of one address's share
+	stalledRequests = stalledListenerSize * 3 / 2 // size of the initial burst
+	minStalled      = stalledListenerSize * 2 / 3 // slightly below the part of one address's share that forwarded requests may use
 
 	stalledTime = clientconn.DefaultSendTimeout + 5*time.Second
 )
 
-// stalledScenes have GATEWAY_SEND_TIMEOUT=10m, and more customers who stop reading than the listener can hold.
-var stalledScenes = []hungScene{
+// stalledScenarios set GATEWAY_SEND_TIMEOUT=10m and have more stalled readers than the listener can hold.
+var stalledScenarios = []hungScenario{
 	{protocol: plainHTTP1},
 	{protocol: secureHTTP1, sharesAddress: true},
 	{protocol: secureHTTP2, sharesAddress: true},
 }
 
-// playStalled plays the matching scenes, and returns their number. They run one after another, because each fills hundreds of
-// MB of the system's buffers.
-func playStalled(t *testing.T, selected *regexp.Regexp, programs func() []program) (played int) {
-	for _, s := range stalledScenes {
+// runStalled runs the matching scenarios and returns how many it ran. They run sequentially because each fills hundreds
+// of MB of kernel buffers.
+func runStalled(t *testing.T, selected *regexp.Regexp, programs func() []program) (ran int) {
+	for _, s := range stalledScenarios {
 		s.kind = stalledRead
 		s.slots = "100000"
 		s.upstreams = 1
 
 		if name := fmt.Sprint("stalled-readers-", s.protocol); selected.MatchString("connections/" + name + "/") {
-			played++
+			ran++
 			all := programs()
-			t.Run(name, func(t *testing.T) { s.playStalled(t, all) })
+			t.Run(name, func(t *testing.T) { s.runStalled(t, all) })
 		}
 	}
-	return played
+	return ran
 }
 
-func (s hungScene) playStalled(t *testing.T, programs []program) {
-	n := newNetwork(t, scene{withoutTLS: s.protocol == plainHTTP1}, "http://"+addressA)
+func (s hungScenario) runStalled(t *testing.T, programs []program) {
+	n := newNetwork(t, scenario{withoutTLS: s.protocol == plainHTTP1}, "http://"+addressA)
 	d := s.deploy(t, gatewayOf(programs), n, startHungAPI(t), stalledOpenFiles)
 	workers := d.hold(programs, s.work(), n)
-	renewImpatiently := d.holdImpatiently()
+	renewWithoutRetries := d.holdWithoutRetries()
 
-	resumeDownload := (&customers{t: t, scene: s, to: d}).pauseDownload()
+	resumeDownload := (&customers{t: t, scenario: s, to: d}).pauseDownload()
 	end := time.Now().Add(stalledTime)
 
-	// Refused customers keep their connections, which fill what the stalled ones have to leave of the listener.
+	// Refused customers keep their connections open, which fills the part of the listener that stalled readers can't use.
 	c := startCustomers(t, s, d, stalledRequests)
 	c.untilSent(stalledRequests)
 
 	newcomer := programs[0].start(t, s.work(), n, d.key)
-	renewImpatiently(time.Now())
+	renewWithoutRetries(time.Now())
 	time.Sleep(time.Until(end))
 
 	t.Logf("%d readers are stalled and %d were refused, with a listener for %d connections", c.stalled.Load(), c.refused.Load(), stalledListenerSize)
-	if got := c.stalled.Load(); got < leastStalled {
-		t.Errorf("%d readers are stalled, want at least %d", got, leastStalled)
+	if got := c.stalled.Load(); got < minStalled {
+		t.Errorf("%d readers are stalled, want at least %d", got, minStalled)
 	}
 	c.wantRefusals()
 
@@ -76,10 +76,10 @@ func (s hungScene) playStalled(t *testing.T, programs []program) {
 	resumeDownload()
 }
 
-// pauseDownload begins a download. The function that it returns checks that the rest can still be read.
+// pauseDownload starts a download without reading the body. The returned function checks that the body can still be read.
 func (c *customers) pauseDownload() (resume func()) {
 	request, _ := http.NewRequestWithContext(c.t.Context(), http.MethodGet, c.to.url+"/hung?large", nil) // the URL is valid
-	response, err := c.newTransport(0, c.scene.protocol == secureHTTP2).RoundTrip(request)
+	response, err := c.newTransport(0, c.scenario.protocol == secureHTTP2).RoundTrip(request)
 	must(c.t, err)
 
 	return func() {

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// maxWait limits what should take moments. Only a test that fails waits so long.
+// maxWait is the timeout for operations that should finish quickly. Only a failing test waits that long.
 const maxWait = 40 * time.Second
 
 // clients is a set of clients.
@@ -34,8 +34,9 @@ const (
 
 var clientNames = []string{"go", "run", "node", "python"}
 
-// program holds the lock LOCK with one client. It prints "holding", and works until it reads a line. If it loses the
-// lock, it prints "lost". It looks names up only at the test's name server.
+// program is a command that uses one client to hold the lock named by $LOCK. It prints "holding" and works until it
+// reads a line from stdin. If it loses the lock, it prints "lost". It resolves names only through the test's name
+// server.
 type program struct {
 	client       clients
 	command      []string
@@ -59,7 +60,7 @@ func buildPrograms(t *testing.T) []program {
 	must(t, err)
 	gateway := build(t, root, "-overlay", harness.WriteFile(t, "overlay.json", string(overlay)), "./cmd/gateway")
 
-	nodePath, err := exec.LookPath("../../clients/js/node_modules/.bin/node") // it's there if the system's is too old
+	nodePath, err := exec.LookPath("../../clients/js/node_modules/.bin/node") // installed if the system's Node.js is too old
 	if err != nil {
 		nodePath = testkit.Program(t, "node")
 	}
@@ -91,7 +92,8 @@ func build(t *testing.T, root string, args ...string) string {
 	return path
 }
 
-func (p program) plays(s scene) bool {
+// plays reports whether the program takes part in the scenario.
+func (p program) plays(s scenario) bool {
 	return s.except&p.client == 0 && (p.followsProxy || !s.viaProxy)
 }
 
@@ -109,7 +111,7 @@ type worker struct {
 	err    error // the result of the process, once it has exited
 }
 
-func (p program) start(t *testing.T, s scene, n *network, key string) *worker {
+func (p program) start(t *testing.T, s scenario, n *network, key string) *worker {
 	w := &worker{t: t, client: p.client, lock: rand.Text(), exited: make(chan struct{})}
 	cmd := exec.CommandContext(t.Context(), p.command[0], p.command[1:]...) //nolint:gosec // our own arguments
 	cmd.Env = slices.Concat(n.environ, p.environ)
@@ -117,17 +119,17 @@ func (p program) start(t *testing.T, s scene, n *network, key string) *worker {
 	cmd.Stderr = n
 	cmd.WaitDelay = time.Second
 
-	// Wait would close the pipe of StdoutPipe before the last line is read.
-	stdout, childsEnd, err := os.Pipe()
+	// Don't use StdoutPipe, because Wait would close it before the last line is read.
+	stdout, childEnd, err := os.Pipe()
 	must(t, err)
-	cmd.Stdout = childsEnd
+	cmd.Stdout = childEnd
 	w.stdout = stdout
 	w.lines = bufio.NewScanner(stdout)
 	w.stdin, err = cmd.StdinPipe()
 	must(t, err)
 
 	must(t, cmd.Start())
-	_ = childsEnd.Close()
+	_ = childEnd.Close()
 	go func() {
 		w.err = cmd.Wait()
 		close(w.exited)
@@ -140,12 +142,12 @@ func (p program) start(t *testing.T, s scene, n *network, key string) *worker {
 	return w
 }
 
-// await fails the test unless this is the worker's next line.
+// await fails the test unless the worker's next line of output is want.
 func (w *worker) await(want string) {
 	w.t.Helper()
 	must(w.t, w.stdout.SetReadDeadline(time.Now().Add(maxWait)))
 	if w.lines.Scan(); w.lines.Text() != want {
-		w.t.Fatalf("the worker has printed %q, want %q", w.lines.Text(), want)
+		w.t.Fatalf("the worker printed %q, want %q", w.lines.Text(), want)
 	}
 }
 

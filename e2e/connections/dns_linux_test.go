@@ -14,14 +14,14 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// record is what a lookup of the gateway's name does.
+// record is the outcome of a DNS lookup of the gateway's name.
 type record int
 
 const (
 	toA record = iota
 	toB
 	toBoth
-	lateToB // takes lateLookup
+	lateToB // resolves to B after lateLookup
 	unknown
 	hangs // the name servers don't respond. A full thread pool has the same effect in Node
 )
@@ -49,7 +49,7 @@ func (n *network) firstLookupTime() time.Time {
 	return n.firstLookup
 }
 
-// lookUp returns the addresses of the gateway's name, or none if it's unknown.
+// lookUp returns the addresses for the gateway's name, or none if the name is unknown.
 func (n *network) lookUp() []string {
 	n.mu.Lock()
 	if n.firstLookup.IsZero() {
@@ -63,16 +63,16 @@ func (n *network) lookUp() []string {
 		wait.Sleep(n.t.Context(), lateLookup)
 	}
 
-	n.note("a lookup finds %v", addresses[r])
+	n.logEvent("a lookup finds %v", addresses[r])
 	return addresses[r]
 }
 
-// serveAddresses serves the functions that replace getaddrinfo in Node and Python.
+// serveAddresses responds to the stubs that replace getaddrinfo in the Node and Python workers.
 func (n *network) serveAddresses(conn net.Conn) {
 	fmt.Fprint(conn, strings.Join(n.lookUp(), " "))
 }
 
-// serveDNS responds to one query of Go's resolver.
+// serveDNS responds to one query from Go's resolver.
 func (n *network) serveDNS(conn net.Conn) {
 	var size uint16
 	if binary.Read(conn, binary.BigEndian, &size) != nil {
@@ -95,7 +95,7 @@ func (n *network) serveDNS(conn net.Conn) {
 		}
 	}
 
-	// After an error, the lookup fails, and so does the scene.
+	// An error here fails the lookup, which fails the scenario.
 	response, _ := message.Pack()
 	_ = binary.Write(conn, binary.BigEndian, uint16(len(response))) //nolint:gosec // it has two addresses at most
 	_, _ = conn.Write(response)

@@ -26,75 +26,75 @@ var (
 )
 
 const (
-	drawnScenes = 5
+	randomScenarioCount = 5
 
-	// longestStart is how long a worker may delay the next one. If all started at once, they would miss their deadlines.
-	longestStart = 2 * time.Second
+	// maxStartDelay is how long one worker's startup may delay the next. If all started together, they would miss their deadlines.
+	maxStartDelay = 2 * time.Second
 
-	// longestExit allows for a busy machine. A connection attempt that is left over would take four to six seconds.
-	longestExit = 3 * time.Second
+	// maxExitDelay allows for a busy machine. A leftover connection attempt would delay the exit by four to six seconds.
+	maxExitDelay = 3 * time.Second
 )
 
-func TestConnections_DrawnScenes(t *testing.T) {
+func TestConnections_RandomScenarios(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	random := newRandom(t)
 
 	names := []string{"hung-api-.*"}
-	for _, i := range random.Perm(len(scenes))[:drawnScenes] {
-		names = append(names, scenes[i].name)
+	for _, i := range random.Perm(len(scenarios))[:randomScenarioCount] {
+		names = append(names, scenarios[i].name)
 	}
-	playAll(t, "/("+strings.Join(names, "|")+")/", drawHungScenes(random, drawnHungScenes))
+	runMatching(t, "/("+strings.Join(names, "|")+")/", randomHungScenarios(random, longTestHungCount))
 }
 
 func newRandom(t *testing.T) *rand.Rand {
 	chosen := cmp.Or(*seed, uint64(rand.Uint32()))
-	t.Logf("To draw these scenes again, pass -seed=%d", chosen)
+	t.Logf("To repeat these scenarios, pass -seed=%d", chosen)
 	return rand.New(rand.NewPCG(chosen, 0))
 }
 
-func TestConnections_SelectedScenes(t *testing.T) {
+func TestConnections_SelectedScenarios(t *testing.T) {
 	if *only == "" {
 		t.Skip("make faults runs this test")
 	}
 
-	// Any other pattern may be meant for the faults of the stores.
-	played := playAll(t, *only, drawHungScenes(newRandom(t), allHungScenes))
-	if played == 0 && strings.Contains(*only, "connections/") {
-		t.Errorf("no scene matches %q: the files scenes_, deployed_, hung_ and stalled_linux_test.go have their names", *only)
+	// A pattern without "connections/" may be meant for the store faults, so it doesn't have to match here.
+	ran := runMatching(t, *only, randomHungScenarios(newRandom(t), faultSuiteHungCount))
+	if ran == 0 && strings.Contains(*only, "connections/") {
+		t.Errorf("no scenario matches %q: see scenarios_, deployed_, hung_ and stalled_linux_test.go for the names", *only)
 	}
 }
 
-// playAll plays the matching scenes side by side, and returns the number of plays.
-func playAll(t *testing.T, pattern string, hung []hungScene) (played int) {
+// runMatching runs the matching scenarios and returns the number of subtests it ran.
+func runMatching(t *testing.T, pattern string, hung []hungScenario) (ran int) {
 	selected, err := regexp.Compile(pattern)
 	must(t, err)
 	g := startGateway(t)
 	programs := sync.OnceValue(func() []program { return buildPrograms(t) })
 
-	var plays sync.WaitGroup
-	defer plays.Wait() // also if a build fails the test
-	for _, s := range scenes {
+	var runs sync.WaitGroup
+	defer runs.Wait() // even if a build fails the test
+	for _, s := range scenarios {
 		for i, client := range clientNames {
 			name := s.name + "/" + client
 			if !selected.MatchString("connections/"+name) || !programs()[i].plays(s) {
 				continue
 			}
 
-			played++
-			starting, onHolding := context.WithTimeout(t.Context(), longestStart)
-			plays.Go(func() {
+			ran++
+			starting, onHolding := context.WithTimeout(t.Context(), maxStartDelay)
+			runs.Go(func() {
 				defer onHolding()
-				t.Run(name, func(t *testing.T) { play(t, s, programs()[i], g, onHolding) })
+				t.Run(name, func(t *testing.T) { runScenario(t, s, programs()[i], g, onHolding) })
 			})
 			<-starting.Done()
 		}
 	}
 
-	plays.Wait() // the other scenes start whole gateways, which would delay these workers
-	played += playDeployed(t, selected, programs)
-	played += playStalled(t, selected, programs)
-	return played + playHung(t, hung, selected, programs)
+	runs.Wait() // the other scenarios start gateway processes, which would delay these workers
+	ran += runDeployed(t, selected, programs)
+	ran += runStalled(t, selected, programs)
+	return ran + runHung(t, hung, selected, programs)
 }
 
 // startGateway starts a gateway whose store is in memory, because a busy disk can delay a renewal by seconds.
@@ -105,8 +105,8 @@ func startGateway(t *testing.T) *gatewaytest.Gateway {
 	return gatewaytest.StartWith(t, gateway.Config{Store: boltstore.At(dir + "/locks.db")}, nil)
 }
 
-// play lets one client hold a lock during a scene, and judges the result.
-func play(t *testing.T, s scene, p program, g *gatewaytest.Gateway, onHolding func()) {
+// runScenario has one client hold a lock throughout a scenario, then checks the result.
+func runScenario(t *testing.T, s scenario, p program, g *gatewaytest.Gateway, onHolding func()) {
 	s.ttl = cmp.Or(s.ttl, 30)
 	s.work = cmp.Or(s.work, s.ttl+3)
 	n := newNetwork(t, s, g.URL)
@@ -138,7 +138,7 @@ func play(t *testing.T, s scene, p program, g *gatewaytest.Gateway, onHolding fu
 	isKept := granted.Held && read().FencingToken == granted.FencingToken
 
 	if wantKept := s.lostBy&p.client == 0; isKept != wantKept {
-		t.Fatalf("after %d seconds, the client has its lock: %v; want %v", s.work, isKept, wantKept)
+		t.Fatalf("after %d seconds: client holds its lock = %v, want %v", s.work, isKept, wantKept)
 	}
 	if !isKept {
 		w.await("lost")
@@ -146,31 +146,31 @@ func play(t *testing.T, s scene, p program, g *gatewaytest.Gateway, onHolding fu
 	}
 
 	w.proceed()
-	judgeExit(t, n, w)
+	checkExit(t, n, w)
 	if read().Held {
 		t.Error("the lock is still held after its release")
 	}
 }
 
-// judgeExit checks that a worker whose work has ended releases its lock, and then exits at once.
-func judgeExit(t *testing.T, n *network, w *worker) {
+// checkExit checks that a worker that has finished its work releases its lock and exits promptly.
+func checkExit(t *testing.T, n *network, w *worker) {
 	select {
 	case <-n.released:
 	case <-time.After(maxWait):
-		t.Fatalf("no release has reached the gateway %v after the end of the work", maxWait)
+		t.Fatalf("no release reached the gateway within %v after the work ended", maxWait)
 	}
 
 	if w.client == node {
-		n.setName(unknown) // Node can't cancel a lookup, and doesn't exit before it has ended
+		n.setName(unknown) // Node can't cancel a lookup, and won't exit while one is pending
 	}
 
 	select {
 	case <-w.exited:
 		if w.err != nil {
-			t.Errorf("the worker has ended with %v, want a success", w.err)
+			t.Errorf("the worker exited with %v, want success", w.err)
 		}
-	case <-time.After(longestExit):
-		t.Errorf("the worker still runs %v after its release", longestExit)
+	case <-time.After(maxExitDelay):
+		t.Errorf("the worker is still running %v after its release", maxExitDelay)
 	}
 }
 
