@@ -17,22 +17,22 @@ const (
 // crowd makes many clients wait for one lock, while another project renews short leases.
 var crowd = fault{name: "crowd", floods: true, final: true, inject: func(r *round) {
 	holder := r.newClient(r.credentials[0], newKey("crowded"), holderTTL)
-	r.insist(holder, history.Acquire)
+	r.retryUntilDecided(holder, history.Acquire)
 
 	var isOver atomic.Bool
 	var renewing sync.WaitGroup
 	for range bystanders {
 		c := r.newClient(r.credentials[1], newKey("bystander"), workerTTL)
-		r.insist(c, history.Acquire)
+		r.retryUntilDecided(c, history.Acquire)
 		renewing.Go(func() { r.keepRenewing(c, &isOver) })
 	}
 
 	var failed atomic.Int64
-	atOnce(crowdSize, func() { r.waitInCrowd(r.rival(holder), &failed) })
+	concurrently(crowdSize, func() { r.waitInCrowd(r.rival(holder), &failed) })
 	isOver.Store(true)
 	renewing.Wait()
 	if n := failed.Load(); n > 0 {
-		r.t.Errorf("%d requests of %d waiters failed, want none", n, crowdSize)
+		r.t.Errorf("%d requests from %d waiters failed, want none", n, crowdSize)
 	}
 }}
 
@@ -46,7 +46,7 @@ func (r *round) keepRenewing(c client, isOver *atomic.Bool) {
 	}
 }
 
-// waitInCrowd waits twice for a held lock and then gives up. The requests are too many to record in the history.
+// waitInCrowd waits twice for a held lock and then gives up. There are too many of these requests to record in the history.
 func (r *round) waitInCrowd(c client, failed *atomic.Int64) {
 	c.wait = true
 	for _, op := range []history.Op{history.Acquire, history.Acquire, history.Release} {

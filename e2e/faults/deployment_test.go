@@ -20,11 +20,11 @@ import (
 
 const (
 	storeTimeout  = 2 * time.Second // the gateway's default
-	recoveryPause = 3 * time.Second // likewise
-	quota         = 60              // of all projects but the two below
+	recoveryPause = 3 * time.Second // also the default
+	quota         = 60              // lock requests per minute for every project except the two below
 )
 
-// In a cluster, the main project is on the shard that fails, and the other one on the next.
+// In a cluster, the main project is on the shard that fails, and the other project is on the next shard.
 var (
 	mainProject  = uuid.MustParse("00000000-0000-4000-8000-000000000004")
 	otherProject = uuid.MustParse("00000000-0000-4000-8000-000000000001")
@@ -36,32 +36,32 @@ var beside = flag.String("beside", "", "absolute path of another version, which 
 type deployment struct {
 	confirmed bool              // as in setup
 	protected bool              // false turns confirmation and recovery off
-	settings  map[string]string // of the gateways
-	stores    []string          // optional: each gateway's own URL of the store
-	isDistant bool              // true if gateways far from PostgreSQL share each project's row
+	settings  map[string]string // the gateways' environment
+	stores    []string          // optional per-gateway store URLs
+	isDistant bool              // true if gateways far from PostgreSQL contend for each project's row
 	gateways  []*gateway
-	evidence  string // folder for logs, histories and pictures
+	artifacts string // directory for logs, histories and diagrams
 
-	// Each setup has some of these.
+	// Each setup uses only some of these fields.
 	proxy    *redistest.Proxy // between gateways and store
-	links    []*relay.Link    // the same, with a distance that can change
+	links    []*relay.Link    // the same, with adjustable latency
 	redis    *shard
 	postgres postgres
 }
 
-// deploy starts a store and its gateways. They end with the test.
+// deploy starts a store and its gateways, which run until the test ends.
 func deploy(t *testing.T, s setup, protected bool) *deployment {
 	policy := harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
 		"default: {locks_per_minute: %d}\nprojects: {%s: {locks_per_minute: 1000000}, %s: {locks_per_minute: 1000000}}\n",
 		quota, mainProject, otherProject))
-	d := &deployment{confirmed: s.confirmed, protected: protected, gateways: make([]*gateway, 3), evidence: evidenceFolder(t)}
+	d := &deployment{confirmed: s.confirmed, protected: protected, gateways: make([]*gateway, 3), artifacts: artifactDir(t)}
 	d.settings = map[string]string{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_POLICY_FILE": policy}
 	s.start(t, d)
 	if d.redis != nil {
 		d.protectRedis()
 	}
 	for i := range d.gateways {
-		log, err := os.Create(filepath.Join(d.evidence, fmt.Sprintf("gateway-%d.log", i)))
+		log, err := os.Create(filepath.Join(d.artifacts, fmt.Sprintf("gateway-%d.log", i)))
 		must(t, err)
 		g := &gateway{t: t, binary: harness.Binary(), address: redistest.FreeAddr(t), admin: redistest.FreeAddr(t), settings: d.settings, log: log}
 		if d.stores != nil {
@@ -78,17 +78,17 @@ func deploy(t *testing.T, s setup, protected bool) *deployment {
 	return d
 }
 
-// longestPause is the time in which all gateways have to grant locks again, once the store can serve. They may
-// have to find the new primary first. Redis can start two epochs in a row: for a restart, and for its replica.
+// longestPause is how long the gateways have to resume granting locks once the store is available. They may have to find
+// the new primary first. Redis can start two consecutive epochs: one for a restart and one for its replica.
 func (d *deployment) longestPause() time.Duration {
 	if quick() {
-		return 90 * time.Second // other tests may hold up a gateway, or the store's disk, for a long time
+		return 90 * time.Second // other tests may stall a gateway or the store's disk for a long time
 	}
 	return 4*storeTimeout + 2*recoveryPause
 }
 
-// longestProbing is the time in which grantsWithin has to get a lock of each project from each gateway. It asks for one
-// after the other. Distant gateways take turns with a busy project's row, so there each request may use up a timeout.
+// longestProbing is how long grantsWithin has to get a lock for each project from each gateway, one request at a time.
+// Distant gateways contend for a busy project's row, so each of their requests may take a full timeout.
 func (r *round) longestProbing() time.Duration {
 	if !r.isDistant {
 		return r.longestPause()
@@ -110,9 +110,9 @@ type gateway struct {
 	settings map[string]string
 	log      *os.File
 	running  *harness.Process
-	stopped  time.Time // when a fault last stopped it
+	stopped  time.Time // when a fault last stopped the gateway
 
-	process atomic.Pointer[process] // the latest one; clients may read it while a fault restarts the gateway
+	process atomic.Pointer[process] // the latest process; clients may read it while a fault restarts the gateway
 }
 
 // process is one run of a gateway.
@@ -137,7 +137,7 @@ func (g *gateway) start() {
 
 func (g *gateway) signal(signal syscall.Signal) {
 	if g.running.HasExited() {
-		g.t.Fatalf("the gateway has exited by itself: see %s", g.log.Name())
+		g.t.Fatalf("the gateway exited unexpectedly: see %s", g.log.Name())
 	}
 	g.running.Signal(signal)
 }
@@ -152,7 +152,7 @@ func (g *gateway) stop(signal syscall.Signal) {
 }
 
 func (g *gateway) close() {
-	g.running.Wait() // the end of the test has killed it
+	g.running.Wait() // already killed when the test ended
 	must(g.t, g.log.Close())
 	harness.WantNoCrash(g.t, harness.ReadFile(g.t, g.log.Name()))
 }

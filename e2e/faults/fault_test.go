@@ -9,30 +9,30 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// loss is what a fault can take from the store.
+// loss is the data that a fault can make the store lose.
 type loss int
 
 const (
 	nothing     loss = iota
-	unusedQuota      // what the local store had counted in advance
+	unusedQuota      // quota that the local store counted in advance
 	unconfirmed      // changes that no replica has
 	anything
 )
 
-// fault is something that goes wrong for a while.
+// fault is a temporary failure injected during a round.
 type fault struct {
 	name   string
-	inject func(*round) // returns when the store can serve again
+	inject func(*round) // returns when the store is available again
 	loses  loss
-	// unrecoverable says that gateways can't put back what is lost: they die too, or stay with the old primary.
+	// unrecoverable means that the gateways can't restore the lost data, because they die too or stay on the old primary.
 	unrecoverable bool
-	// overlaps says that gateways use two primaries for a moment, so responses of the old one are stale.
+	// overlaps means that the gateways briefly use two primaries, so the old one's responses are stale.
 	overlaps bool
-	// skipsLines says that releases may be decided without their line, so that they end no wait.
-	skipsLines bool
-	// floods says that its clients send requests as fast as they can, so no other trial may run beside it.
+	// skipsQueues means that a release may be decided without the lock's queue, so it doesn't cancel a wait.
+	skipsQueues bool
+	// floods means that the clients send requests as fast as they can, so no other trial may run at the same time.
 	floods bool
-	// final says that the servers have other roles afterwards, so the trial ends.
+	// final means that the servers' roles are different afterwards, so the trial must end.
 	final bool
 }
 
@@ -40,7 +40,7 @@ type fault struct {
 func (f fault) excuses(s setup) []history.Kind {
 	afterAnyLoss := []history.Kind{history.QuotaExceeded, history.RolledBack, history.StillTaken}
 	switch {
-	case f.loses == nothing && f.skipsLines:
+	case f.loses == nothing && f.skipsQueues:
 		return []history.Kind{history.StillTaken}
 	case f.loses == nothing, f.loses == unconfirmed && s.confirmed:
 		return nil
@@ -90,7 +90,7 @@ func freezeGateway(r *round) {
 	g.signal(syscall.SIGCONT)
 }
 
-// disturb interferes with the connections to the store, again and again.
+// disturb returns a fault that repeatedly interferes with the connections to the store.
 func disturb(once func(*redistest.Proxy)) func(*round) {
 	return func(r *round) {
 		for range 20 {
@@ -102,7 +102,7 @@ func disturb(once func(*redistest.Proxy)) func(*round) {
 
 func (r *round) victim() *gateway { return r.gateways[r.random.IntN(len(r.gateways))] }
 
-// withoutGateways kills all gateways, and starts them again after during.
+// withoutGateways kills all gateways, calls during, and then restarts them.
 func (r *round) withoutGateways(during func()) {
 	for _, g := range r.gateways {
 		g.stop(syscall.SIGKILL)
@@ -113,7 +113,7 @@ func (r *round) withoutGateways(during func()) {
 	}
 }
 
-// moveGateways restarts one gateway after the other with another store, so that both are in use for a while.
+// moveGateways moves the gateways to another store one at a time, so that both stores are in use for a while.
 func (r *round) moveGateways(url string) {
 	r.settings["GATEWAY_STORE"] = url
 	for _, g := range r.gateways {
@@ -124,7 +124,7 @@ func (r *round) moveGateways(url string) {
 	}
 }
 
-// linger lets a fault last: sometimes shorter than the store's timeout, sometimes longer than a lease.
+// linger keeps a fault active for a random time, sometimes shorter than the store timeout and sometimes longer than a lease.
 func (r *round) linger() {
 	if quick() {
 		r.sleep(storeTimeout, storeTimeout+time.Second)

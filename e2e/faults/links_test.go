@@ -15,30 +15,30 @@ import (
 )
 
 const (
-	slowTime      = 10 * time.Second // how long a store is slow
-	longestReturn = 10 * time.Second // time in which each gateway has to grant locks again
-	steadyGrants  = 3                // grants in a row that show that locks work, and not just one by luck
+	slowTime         = 10 * time.Second // how long a store is slow
+	recoveryDeadline = 10 * time.Second // how long each gateway has to resume granting locks
+	steadyGrants     = 3                // consecutive grants required, to rule out a single lucky one
 )
 
-// linkScenes change the distance between two gateways and their store. They look for a measurement or a timeout that keeps
-// locks from returning after the trouble is over.
-var linkScenes = []struct {
+// linkScenarios vary the latency between two gateways and their store. They look for a measurement or timeout that keeps
+// the gateways from granting locks after the fault ends.
+var linkScenarios = []struct {
 	name   string
 	start  func(*testing.T, *deployment)
-	inject func(*round) // returns when the store can serve again
+	inject func(*round) // returns when the store is available again
 }{
 	{"link-redis/slow", startLinkedRedis, slowDown},
 	{"link-cluster/slow", startLinkedCluster, slowDown},
 	{"link-postgres/slow", startLinkedPostgres, slowDown},
 	{"link-redis/restarted-far-away", startLinkedRedis, func(r *round) {
 		r.redis.primary.Kill()
-		r.drawDistance(40*time.Millisecond, 160*time.Millisecond)
+		r.setRandomLatency(40*time.Millisecond, 160*time.Millisecond)
 		r.redis.primary.Restart(r.t)
 	}},
 	{"link-postgres/restarted-far-away", startLinkedPostgres, func(r *round) {
 		r.postgres.primary.Exec(r.t, slowCommits)
 		r.postgres.primary.Kill()
-		r.drawDistance(160*time.Millisecond, 180*time.Millisecond) // connecting leaves a transaction too little time only for its commit
+		r.setRandomLatency(160*time.Millisecond, 180*time.Millisecond) // after connecting, a transaction has enough time for everything but its commit
 		r.postgres.primary.Restart(r.t)
 	}},
 }
@@ -53,29 +53,29 @@ const slowCommits = `CREATE FUNCTION public.slow_commit() RETURNS trigger LANGUA
 	CREATE CONSTRAINT TRIGGER slow_commit AFTER INSERT OR UPDATE ON gateway_locks.projects
 		INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION public.slow_commit()`
 
-// runLinkScenes plays each selected scene once, and waits for all of them. The other setups start only afterwards, because
-// their load would change the distances and the times.
-func runLinkScenes(t *testing.T, selected *regexp.Regexp) (played int) {
-	var scenes sync.WaitGroup
-	defer scenes.Wait()
+// runLinkScenarios runs each selected scenario once and waits for all of them. The other setups start afterwards, because
+// their load would skew the latencies and timings.
+func runLinkScenarios(t *testing.T, selected *regexp.Regexp) (ran int) {
+	var subtests sync.WaitGroup
+	defer subtests.Wait()
 
-	for i, s := range linkScenes {
+	for i, s := range linkScenarios {
 		if !selected.MatchString(s.name) {
 			continue
 		}
 
-		played++
+		ran++
 		random := rand.New(rand.NewPCG(^*seed, uint64(i)))
-		scenes.Go(func() {
+		subtests.Go(func() {
 			t.Run(s.name, func(t *testing.T) {
-				newRound(t, deploy(t, setup{start: s.start}, true), random).judgeReturn(s.inject)
+				newRound(t, deploy(t, setup{start: s.start}, true), random).checkRecovery(s.inject)
 			})
 		})
 	}
-	return played
+	return ran
 }
 
-// link returns the address at which two gateways reach a server.
+// link adds a relay in front of server and returns its address. It also limits the deployment to two gateways.
 func (d *deployment) link(t *testing.T, server string) string {
 	l := relay.NewLink(t, server, 0)
 	d.links = append(d.links, l)
@@ -102,26 +102,26 @@ func startLinkedPostgres(t *testing.T, d *deployment) {
 	d.settings["GATEWAY_STORE"] = d.postgres.primary.URLAt(d.link(t, d.postgres.primary.Addr))
 }
 
-// slowDown draws a round trip with which gateways can still connect, but not serve.
+// slowDown temporarily sets a random round-trip time at which gateways can still connect but can't serve requests.
 func slowDown(r *round) {
-	r.drawDistance(500*time.Millisecond, 900*time.Millisecond)
+	r.setRandomLatency(500*time.Millisecond, 900*time.Millisecond)
 	time.Sleep(slowTime)
 	for _, l := range r.links {
 		l.SetRoundTrip(0)
 	}
 }
 
-func (r *round) drawDistance(nearest, furthest time.Duration) {
-	roundTrip := nearest + time.Duration(r.random.Int64N(int64(furthest-nearest)))
+func (r *round) setRandomLatency(shortest, longest time.Duration) {
+	roundTrip := shortest + time.Duration(r.random.Int64N(int64(longest-shortest)))
 	r.t.Logf("a round trip takes %v", roundTrip.Round(time.Millisecond))
 	for _, l := range r.links {
 		l.SetRoundTrip(roundTrip)
 	}
 }
 
-// judgeReturn injects a fault while one client at each gateway keeps taking new locks. Afterwards, each has to get them again
-// in time.
-func (r *round) judgeReturn(inject func(*round)) {
+// checkRecovery injects a fault while one client per gateway keeps acquiring new locks. It checks that each client gets
+// locks again soon after the fault.
+func (r *round) checkRecovery(inject func(*round)) {
 	defer r.http.CloseIdleConnections()
 	if !r.grantsWithin(time.Minute) {
 		r.t.Fatal("before the fault, a gateway grants no locks")
@@ -134,32 +134,32 @@ func (r *round) judgeReturn(inject func(*round)) {
 			if after, isBack := r.untilGranting(i, &healed); isBack {
 				r.t.Logf("gateway %d grants locks again after %.1f s", i, after.Seconds())
 			} else {
-				r.t.Errorf("%v after the fault, gateway %d doesn't grant locks steadily: see %s", longestReturn, i, r.gateways[i].log.Name())
+				r.t.Errorf("%v after the fault, gateway %d doesn't grant locks steadily: see %s", recoveryDeadline, i, r.gateways[i].log.Name())
 			}
 		})
 	}
 
-	defer func() { healed.Store(new(time.Now())) }() // also if the fault fails the test, so that the clients end
+	defer func() { healed.Store(new(time.Now())) }() // even if the fault fails the test, so that the clients stop
 	inject(r)
 }
 
-// untilGranting takes locks at a gateway until it gets several in a row after the fault, or the time for that is over. It
-// returns how long after the fault the first of those was granted.
+// untilGranting acquires locks through a gateway until it gets steadyGrants consecutive grants after the fault, or time
+// runs out. It returns the time from the end of the fault to the first of those grants.
 func (r *round) untilGranting(gateway int, healed *atomic.Pointer[time.Time]) (after time.Duration, isBack bool) {
-	for inARow := 0; inARow < steadyGrants; time.Sleep(100 * time.Millisecond) {
+	for consecutive := 0; consecutive < steadyGrants; time.Sleep(100 * time.Millisecond) {
 		end := healed.Load()
 		isGranted := r.newClient(r.credentials[gateway], newKey("probe"), workerTTL).send(history.Acquire, gateway).Granted()
 		if end == nil {
 			continue
 		}
 
-		if inARow == 0 || !isGranted {
+		if consecutive == 0 || !isGranted {
 			after = time.Since(*end)
 		}
-		if inARow++; !isGranted {
-			inARow = 0
+		if consecutive++; !isGranted {
+			consecutive = 0
 		}
-		if after > longestReturn {
+		if after > recoveryDeadline {
 			return after, false
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// postgres is a primary and its synchronous standby, with the roles that they had at the start.
+// postgres is a primary and its synchronous standby. The fields are named for the servers' initial roles.
 type postgres struct{ primary, standby *pgtest.Server }
 
 func startPostgres(t *testing.T, d *deployment) {
@@ -24,7 +24,7 @@ func startPostgres(t *testing.T, d *deployment) {
 	d.settings["GATEWAY_POSTGRES_REQUIRE_STANDBY"] = strconv.FormatBool(d.protected)
 }
 
-// None of these may lose anything.
+// None of these faults may lose data.
 var postgresFaults = slices.Concat(gatewayFaults, networkFaults, []fault{
 	{name: "killed", inject: restartPostgres},
 	{name: "frozen", inject: freezePostgres},
@@ -62,18 +62,18 @@ func freezePostgres(r *round) {
 	r.postgres.primary.Signal(r.t, syscall.SIGCONT)
 }
 
-// withoutStandby keeps the standby down while clients take new locks, and until during returns.
+// withoutStandby keeps the standby down until during returns. Meanwhile, clients acquire new locks.
 func withoutStandby(r *round, during func()) {
 	r.amidRequests(r.postgres.standby.Kill)
 	var acquiring sync.WaitGroup
 	acquiring.Go(func() { r.addHolders() })
-	r.sleep(storeTimeout/4, storeTimeout/2) // commits are still waiting after that
+	r.sleep(storeTimeout/4, storeTimeout/2) // short enough that commits are still waiting afterwards
 	during()
 	acquiring.Wait()
 	r.postgres.standby.Restart(r.t)
 }
 
-// cancelCommits ends the wait for the standby. PostgreSQL then reports success, with a warning.
+// cancelCommits cancels the commits' wait for the standby. PostgreSQL then reports success with a warning.
 func cancelCommits(r *round) {
 	for range 20 {
 		r.postgres.primary.Exec(r.t, "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'")

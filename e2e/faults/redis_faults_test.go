@@ -45,7 +45,7 @@ var sentinelFaults = slices.Concat(gatewayFaults, redisFaults, failoverFaults, [
 
 var clusterFaults = slices.Concat(gatewayFaults, redisFaults, failoverFaults, []fault{
 	{name: "planned-failover", inject: func(r *round) { switchOver(r, r.redis.replicas[0], "cluster", "failover") }, final: true},
-	{name: "slot-moved", inject: moveSlot, skipsLines: true, final: true},
+	{name: "slot-moved", inject: moveSlot, skipsQueues: true, final: true},
 })
 
 func command(words ...any) func(*round) {
@@ -74,20 +74,20 @@ func fillRedis(r *round) {
 	r.redis.do(r.redis.primary, "config", "set", "maxmemory", 0)
 }
 
-// dataFolder returns the folder with the primary's keys. A cluster's configuration isn't in it.
-func dataFolder(r *round) string {
+// dataDir returns the directory that holds the primary's keys. It doesn't contain the cluster configuration.
+func dataDir(r *round) string {
 	config, err := r.redis.primary.Client(r.t).ConfigGet(r.t.Context(), "dir").Result()
 	must(r.t, err)
 	return filepath.Join(config["dir"], "appendonlydir")
 }
 
 func restartEmpty(r *round) {
-	data := dataFolder(r)
+	data := dataDir(r)
 	restartRedis(r, func() { must(r.t, os.RemoveAll(data)) })
 }
 
 func restoreSnapshot(r *round) {
-	data, snapshot := dataFolder(r), r.t.TempDir()
+	data, snapshot := dataDir(r), r.t.TempDir()
 	must(r.t, os.CopyFS(snapshot, os.DirFS(data)))
 	r.addHolders()
 	r.sleep(0, 2*time.Second)
@@ -97,13 +97,13 @@ func restoreSnapshot(r *round) {
 	})
 }
 
-// holdReplication keeps changes from some replicas, while clients take new locks and until during returns.
+// holdReplication stops replication to the given replicas until during returns. Meanwhile, clients acquire new locks.
 func holdReplication(r *round, replicas []*redistest.Server, during func()) {
 	for _, replica := range replicas {
 		replica.Signal(r.t, syscall.SIGSTOP)
 	}
-	r.redis.do(r.redis.primary, "client", "kill", "type", "replica") // or the changes would wait in their sockets
-	r.sleep(time.Second, 2*time.Second)                              // the others reconnect
+	r.redis.do(r.redis.primary, "client", "kill", "type", "replica") // otherwise the changes would be buffered in their sockets
+	r.sleep(time.Second, 2*time.Second)                              // let the other replicas reconnect
 	r.addHolders()
 	during()
 	for _, replica := range replicas {
@@ -126,7 +126,7 @@ func failOverWithoutGateways(r *round) {
 	r.withoutGateways(r.redis.failOver)
 }
 
-// killPrimaryAndReplica leaves only a replica that lags. The other one returns after the failover.
+// killPrimaryAndReplica leaves only a lagging replica running. The other replica restarts after the failover.
 func killPrimaryAndReplica(r *round) {
 	current := r.redis.replicas[0]
 	r.redis.replicas = r.redis.replicas[1:]
@@ -153,7 +153,7 @@ func switchOver(r *round, server *redistest.Server, command ...any) {
 	r.sleep(0, time.Second)
 	r.addHolders()
 	promoted := r.redis.untilPromoted()
-	// A sentinel tells gateways only when its failover has ended. Until then, the old primary would hide lost leases.
+	// A sentinel notifies gateways only once its failover has finished. Until then, the old primary would mask lost leases.
 	for _, sentinel := range r.redis.sentinels {
 		r.redis.until(sentinel, "address="+promoted.Addr, "info", "sentinel")
 	}
@@ -173,7 +173,7 @@ func follow(r *round, replica, primary *redistest.Server) {
 	r.redis.until(replica, "master_link_status:up", "info", "replication")
 }
 
-// moveSlot moves the main project to another shard, and lingers halfway.
+// moveSlot moves the main project's hash slot to another shard, pausing partway through.
 func moveSlot(r *round) {
 	slot, err := r.redis.primary.Client(r.t).ClusterKeySlot(r.t.Context(), mainProject.String()).Result()
 	must(r.t, err)

@@ -10,10 +10,10 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// shard is the Redis servers of the main project, with the roles that they had at the start.
+// shard is the set of Redis servers that hold the main project. The fields are named for the servers' initial roles.
 //
-// Automatic failovers are off until a fault turns them on. Otherwise a busy machine would cause some,
-// and lose data in rounds that don't excuse it.
+// Automatic failover is off until a fault turns it on. Otherwise a busy machine would trigger failovers and lose data in
+// rounds that don't allow it.
 type shard struct {
 	t         *testing.T
 	primary   *redistest.Server
@@ -24,7 +24,7 @@ type shard struct {
 
 const masterName = "locks" // as in redistest
 
-var syncAtOnce = []string{"--repl-diskless-sync-delay", "0"}
+var noSyncDelay = []string{"--repl-diskless-sync-delay", "0"}
 
 func (d *deployment) protectRedis() {
 	switch {
@@ -33,12 +33,12 @@ func (d *deployment) protectRedis() {
 	case d.confirmed:
 		d.settings["GATEWAY_REDIS_MIN_REPLICAS"] = "1"
 	case quick():
-		d.settings["GATEWAY_REDIS_RECOVERY"] = "6s" // other tests may keep a gateway from running for seconds
+		d.settings["GATEWAY_REDIS_RECOVERY"] = "6s" // other tests may stall a gateway for seconds
 	}
 }
 
 func startRedis(t *testing.T, d *deployment) {
-	d.redis = &shard{t: t, primary: redistest.Start(t, syncAtOnce...)}
+	d.redis = &shard{t: t, primary: redistest.Start(t, noSyncDelay...)}
 	if d.confirmed {
 		d.redis.addReplica()
 		d.redis.addReplica()
@@ -63,7 +63,7 @@ func startSentinel(t *testing.T, d *deployment) {
 func startCluster(t *testing.T, d *deployment) {
 	options := []string{
 		"--cluster-node-timeout", "3000", "--cluster-require-full-coverage", "no", "--cluster-replica-validity-factor", "0",
-		"--cluster-allow-replica-migration", "no", "--logfile", filepath.Join(d.evidence, "cluster.log"),
+		"--cluster-allow-replica-migration", "no", "--logfile", filepath.Join(d.artifacts, "cluster.log"),
 	}
 	c := redistest.StartCluster(t, options...)
 	s := &shard{t: t, primary: c.Nodes[0], cluster: c}
@@ -82,7 +82,7 @@ func startCluster(t *testing.T, d *deployment) {
 }
 
 func (s *shard) addReplica() {
-	options := append([]string{"--replicaof", strings.Replace(s.primary.Addr, ":", " ", 1)}, syncAtOnce...)
+	options := append([]string{"--replicaof", strings.Replace(s.primary.Addr, ":", " ", 1)}, noSyncDelay...)
 	s.replicas = append(s.replicas, redistest.Start(s.t, options...))
 }
 
@@ -124,10 +124,10 @@ func (s *shard) untilReplicated() {
 	}
 }
 
-// do repeats a command until it succeeds.
+// do retries a command until it succeeds.
 func (s *shard) do(server *redistest.Server, command ...any) { s.until(server, "", command...) }
 
-// until repeats a command until its reply contains a text.
+// until repeats a command until its reply contains text.
 func (s *shard) until(server *redistest.Server, text string, command ...any) {
 	poll(s.t, fmt.Sprintf("%s replies %q to %v", server.Addr, text, command), func() bool { return s.says(server, text, command...) })
 }

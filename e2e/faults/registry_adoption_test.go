@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 )
 
-// importTime ends an import that waits for a broken registry, so that the manager can go on.
+// importTime is the timeout for an import, so that a broken registry can't block the manager.
 const importTime = 15 * time.Second
 
 func randomBytes(n int) []byte {
@@ -29,7 +29,7 @@ func randomBytes(n int) []byte {
 	return b
 }
 
-// foreignKey returns a key in one of the forms that other systems give out.
+// foreignKey returns a key in one of the formats that other systems issue.
 func foreignKey() string {
 	forms := []string{
 		hex.EncodeToString(randomBytes(20)),
@@ -43,19 +43,19 @@ func foreignKey() string {
 	return forms[rand.IntN(len(forms))]
 }
 
-// spellHash returns the hash of a key in one of the spellings that the registry takes.
-func spellHash(key string) string {
+// encodeHash returns a key's hash in one of the encodings that the registry accepts.
+func encodeHash(key string) string {
 	hash := issuedkey.HashOf([]byte(key))
-	spellings := []string{
+	encodings := []string{
 		fmt.Sprintf("%x", hash), fmt.Sprintf("%X", hash), fmt.Sprintf(`\x%x`, hash),
 		base64.StdEncoding.EncodeToString(hash[:]), base64.RawURLEncoding.EncodeToString(hash[:]),
 	}
-	return spellings[rand.IntN(len(spellings))]
+	return encodings[rand.IntN(len(encodings))]
 }
 
-// adoption returns the call that adopts a key. It asks for the longest life.
+// adoption returns the call that adopts a key with no expiry.
 func adoption(project uuid.UUID, key string) call {
-	body := fmt.Sprintf(`{"sha256": %q, "permissions": ["locks.manage"], "expires_at": null}`, spellHash(key))
+	body := fmt.Sprintf(`{"sha256": %q, "permissions": ["locks.manage"], "expires_at": null}`, encodeHash(key))
 	return call{method: http.MethodPost, path: projectPath(project) + "/keys", body: body}
 }
 
@@ -63,12 +63,12 @@ func (c customer) keyPath() string {
 	return projectPath(c.project) + "/keys/" + issuedkey.HashOf([]byte(c.key)).ID()
 }
 
-// revocationByID revokes an adopted key, even if the registry doesn't have it.
+// revocationByID returns a call that revokes an adopted key, even if the registry doesn't have it.
 func (c customer) revocationByID() call {
 	return call{method: http.MethodDelete, path: c.keyPath() + "?signed=true"}
 }
 
-// moveIn is signUp for a customer that has its key already.
+// moveIn is like signUp, but for a customer that already has a key.
 func (r *registryRound) moveIn(gateway int) (c customer, ok bool) {
 	c = customer{project: uuid.New(), key: foreignKey(), isAdopted: true}
 	r.secrets.add(c.key)
@@ -87,8 +87,8 @@ func (r *registryRound) moveIn(gateway int) (c customer, ok bool) {
 	return c, true
 }
 
-// tempt does one of the things that must neither bring an ended key back, nor disturb a live one.
-func (r *registryRound) tempt(gateway int) {
+// tryToReviveKeys performs a random action that must neither reactivate a disabled key nor affect a valid one.
+func (r *registryRound) tryToReviveKeys(gateway int) {
 	switch rand.IntN(8) {
 	case 0:
 		_ = r.importExport(gateway, importTime) // it fails during most faults
@@ -104,13 +104,13 @@ func (r *registryRound) tempt(gateway int) {
 	}
 }
 
-// adoptAgain is what a program does that replays an export: it signs the customer up, even a removed one, and adopts its key.
+// adoptAgain acts like a program replaying an export: it registers the customer, even a removed one, and adopts its key.
 func (r *registryRound) adoptAgain(gateway int, c customer) {
 	r.manage(gateway, register(c.project), nil)
 	r.manage(gateway, adoption(c.project, c.key), nil)
 }
 
-// revokeBeforeImport revokes a key by its id, although only the export has it so far.
+// revokeBeforeImport revokes a key by ID while the key exists only in the export.
 func (r *registryRound) revokeBeforeImport(gateway int) {
 	c := customer{project: uuid.New(), key: foreignKey(), isAdopted: true}
 	c.end = c.revocationByID()
@@ -122,8 +122,8 @@ func (r *registryRound) revokeBeforeImport(gateway int) {
 	}
 }
 
-// adoptOwnKey lets a new project adopt the hash of a key that is in use here, or has ended. If that took effect, the ended key
-// would pass, or the holder would be another project, and lose its lock.
+// adoptOwnKey makes a new project adopt the hash of a signed or issued key, valid or disabled. If that took effect, a
+// disabled key would be accepted, or a holder would move to another project and lose its lock.
 func (r *registryRound) adoptOwnKey(gateway int) {
 	var keys []string
 	for _, c := range r.endedSoFar() {
@@ -139,24 +139,24 @@ func (r *registryRound) adoptOwnKey(gateway int) {
 	r.adoptAgain(gateway, customer{project: uuid.New(), key: keys[rand.IntN(len(keys))]})
 }
 
-// importExport runs gateway key import with an old export, in which no key has ended.
+// importExport runs `gateway key import` with an old export in which every key is still valid.
 func (r *registryRound) importExport(gateway int, limit time.Duration) error {
-	column, spell := "key", func(key string) string { return key }
+	column, encode := "key", func(key string) string { return key }
 	if oneIn(2) {
-		column, spell = "sha256", spellHash
+		column, encode = "sha256", encodeHash
 	}
 
 	var export strings.Builder
 	fmt.Fprintf(&export, "project,%s,permissions,expires_at,revoked\n", column)
 	for _, c := range r.exported {
-		fmt.Fprintf(&export, "%s,%s,locks.manage,2999-01-01 00:00:00+00,f\n", c.project, spell(c.key))
+		fmt.Fprintf(&export, "%s,%s,locks.manage,2999-01-01 00:00:00+00,f\n", c.project, encode(c.key))
 	}
 
 	environ := []string{"LOCKS_URL=http://" + r.gateways[gateway].address, "LOCKS_KEY=" + r.sign(managerProject, "registry.manage")}
 	return r.command(limit, environ, export.String(), "key", "import", "-")
 }
 
-// command runs the gateway's program. Its output must have no secret either.
+// command runs the gateway binary and records its output for the leak check.
 func (r *registryRound) command(limit time.Duration, environ []string, stdin string, args ...string) error {
 	ctx, cancel := context.WithTimeout(r.t.Context(), limit)
 	defer cancel()
@@ -172,7 +172,7 @@ func (r *registryRound) command(limit time.Duration, environ []string, stdin str
 	return nil
 }
 
-// replayAll replays the whole export, by the command and by calls. Only the manager may call it.
+// replayAll replays the whole export, using both the command and API calls. Only the manager may call it.
 func (r *registryRound) replayAll() {
 	must(r.t, r.importExport(0, r.seen.Limit+time.Minute))
 	for _, c := range r.exported {
@@ -180,7 +180,7 @@ func (r *registryRound) replayAll() {
 	}
 }
 
-// pileUpKeys ends more keys in one project than gateways remember of the issued ones.
+// pileUpKeys revokes more adopted keys in one project than the number of revoked issued keys that gateways remember.
 func pileUpKeys(r *registryRound) (repair func()) {
 	project := uuid.New()
 	r.manageUntilDecided(0, register(project))
@@ -198,7 +198,7 @@ func pileUpKeys(r *registryRound) (repair func()) {
 	return nil
 }
 
-// copyRegistry moves the registry as the manual says: no changes are made until every gateway has the copy.
+// copyRegistry moves the registry as the manual describes, making no changes until every gateway uses the copy.
 func (r *registryRound) copyRegistry(to string) {
 	settings := maps.Clone(r.settings)
 	settings["GATEWAY_REGISTRY"] = to

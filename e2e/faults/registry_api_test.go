@@ -26,11 +26,11 @@ const adoptedRoutes = `routes:
 
 const secretHeader = "X-Volcano-Gateway-Secret"
 
-// secrets has the keys of a round, and all that the gateways have shown. It's safe for concurrent use.
+// secrets holds a round's keys and all gateway output, to check for leaks. It's safe for concurrent use.
 type secrets struct {
 	mu    sync.Mutex
 	keys  []string
-	shown map[string][]byte // by where it was seen
+	shown map[string][]byte // output, keyed by where it appeared
 }
 
 func (s *secrets) add(key string) {
@@ -51,7 +51,7 @@ func (s *secrets) has(place, text string) bool {
 	return bytes.Contains(s.shown[place], []byte(text))
 }
 
-// leaks names each place that has a key, in any of the forms in which clients send it.
+// leaks describes each place whose output contains a key, in any form that clients send it.
 func (s *secrets) leaks() (found []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -72,7 +72,7 @@ func (s *secrets) leaks() (found []string) {
 
 func asBasic(key string) string { return base64.StdEncoding.EncodeToString([]byte(key + ":")) }
 
-// startAPI adds an API that needs the upstream's secret, and makes the gateways log and trace all that they can.
+// startAPI adds an API that requires the upstream secret, and turns on all of the gateways' logging and tracing.
 func (s *secrets) startAPI(t *testing.T, d *deployment) {
 	secret := cryptorand.Text() + cryptorand.Text()
 	s.add(secret)
@@ -86,7 +86,7 @@ func (s *secrets) startAPI(t *testing.T, d *deployment) {
 	t.Cleanup(api.Close)
 
 	collector := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
-		spans, _ := io.ReadAll(request.Body) // a killed gateway sends only a part
+		spans, _ := io.ReadAll(request.Body) // a killed gateway sends a partial body
 		s.show("a trace", spans)
 	}))
 	t.Cleanup(collector.Close)
@@ -99,7 +99,7 @@ func (s *secrets) startAPI(t *testing.T, d *deployment) {
 	})
 }
 
-// callAPI sends a key to the API in one of the ways that clients have. The API responds with the project that it was told.
+// callAPI calls the API, passing the key in a randomly chosen way. The API echoes the project ID that the gateway sent it.
 func (r *registryRound) callAPI(gateway int, key string) (status int, project string) {
 	ways := []call{
 		{path: "/token", authorization: "Bearer " + key},
@@ -112,12 +112,12 @@ func (r *registryRound) callAPI(gateway int, key string) (status int, project st
 	return got.status, string(got.body)
 }
 
-// useAPI lets a holder call the API, which has to see the holder's project.
+// useAPI calls the API as a holder and checks that the API sees the holder's project.
 func (r *registryRound) useAPI(h keyHolder, gateway int) (isServed bool) {
 	sent := r.now()
 	status, project := r.callAPI(gateway, h.key)
 	if status == http.StatusOK && project != h.project.String() {
-		r.t.Errorf("at %v, the API has got a request of project %s as one of %q, or without the secret", sent, h.project, project)
+		r.t.Errorf("at %v, request from project %s: the API saw project %q (empty without the secret), want the same", sent, h.project, project)
 	}
 
 	if status == http.StatusOK || status == http.StatusUnauthorized {
@@ -126,7 +126,7 @@ func (r *registryRound) useAPI(h keyHolder, gateway int) (isServed bool) {
 	return status == http.StatusOK
 }
 
-// findLeaks reads the gateways' pages and logs, and returns the places that show a secret.
+// findLeaks reads the gateways' pages and logs and returns the places that contain a secret.
 func (r *registryRound) findLeaks() []string {
 	signed := r.holdersSoFar()[0]
 	poll(r.t, "the API is served", func() bool { return r.useAPI(signed, 0) })

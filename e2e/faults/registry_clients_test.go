@@ -19,35 +19,36 @@ import (
 	"github.com/project-locks/gateway/internal/health"
 )
 
-// waitingCustomers is how many customers wait for their end, so that those ended after a backup are in that backup.
+// waitingCustomers is the number of customers queued to be disabled. The backlog ensures that customers disabled after a
+// backup are in that backup.
 const waitingCustomers = 16
 
-// registryRound is one fault of the registry, with its clients. A manager signs customers up and ends their access.
-// Probes try the ended keys, and read each gateway's status. Holders renew locks with issued keys. Readers read the
-// list of changes and the bill.
+// registryRound is one registry fault and its clients. A manager signs customers up and disables their keys. Probes try
+// the disabled keys and read each gateway's status. Holders renew locks with issued keys. Readers read the change list
+// and the bill.
 type registryRound struct {
 	*round
-	servers  registryServers
-	adopts   bool // true if customers bring their own keys too, and use an API
-	secrets  *secrets
-	injected time.Duration         // when the fault had done its work
-	older    map[int]time.Duration // the gateways that may lack changes, and from when on
+	servers    registryServers
+	adopts     bool // true if some customers bring their own keys and call an API
+	secrets    *secrets
+	injected   time.Duration         // when the fault's inject function returned
+	staleSince map[int]time.Duration // the time from which each gateway may be missing changes
 
-	atFirstGateway atomic.Bool // the manager calls only gateway 0, so that the others have to learn by themselves
+	atFirstGateway atomic.Bool // the manager calls only gateway 0, so the others must discover changes on their own
 	managing       sync.Mutex  // held during each step of the manager
 	managerStopped bool
 	waiting        []customer
-	exported       []customer // all that have brought their key, as in the table of the system that they come from
+	exported       []customer // all customers that brought their own key, as listed in their previous system's export
 	upgrades       int        // number of upgrades that the manager has tried
 
-	// The mutex of the round guards these.
+	// These fields are guarded by round.mu.
 	ended      []customer
 	keyHolders []keyHolder
 	probes     int
 	seen       revocations.History
 }
 
-// customer is a registered project with a key, and the call that ends the key's access.
+// customer is a registered project, its key, and the call that disables the key.
 type customer struct {
 	project   uuid.UUID
 	key       string
@@ -56,16 +57,16 @@ type customer struct {
 	ending    revocations.Ending
 }
 
-// keyHolder holds a lock with a key that is never ended.
+// keyHolder holds a lock with a key that is never disabled.
 type keyHolder struct {
 	customer
 	lock    string
 	token   uuid.UUID
 	issued  time.Duration
-	knownAt map[int]bool // the gateways that have accepted the key; the mutex of the round guards it
+	knownAt map[int]bool // gateways that have accepted the key; guarded by round.mu
 }
 
-// call is a request. Only one about a lease needs a token.
+// call is an HTTP request. Only lease requests need a token.
 type call struct {
 	method, path, body string
 	authorization      string
@@ -74,7 +75,7 @@ type call struct {
 
 func (r *registryRound) now() time.Duration { return time.Since(r.start) }
 
-// reply is a response. Without one, the status is 0.
+// reply is an HTTP response. The status is 0 if none was received.
 type reply struct {
 	status int
 	header http.Header
@@ -107,7 +108,7 @@ func (r *registryRound) send(address string, c call) reply {
 	return reply{response.StatusCode, response.Header, body}
 }
 
-// do sends a request with a key, and decodes the response into result unless that is nil. If it can't, the status is 0.
+// do sends a request with a key and decodes the response into result, if result isn't nil. It returns 0 if either step fails.
 func (r *registryRound) do(address, key string, c call, result any) (status int) {
 	if key != "" {
 		c.authorization = "Bearer " + key
@@ -135,7 +136,7 @@ func (r *registryRound) manage(gateway int, c call, result any) (status int) {
 	return r.do(r.gateways[gateway].address, r.sign(managerProject, "registry.manage"), c, result)
 }
 
-// manageUntilDecided repeats a call until it gets neither a 503 nor an error.
+// manageUntilDecided retries a manager's call until it gets a response with a status below 500.
 func (r *registryRound) manageUntilDecided(gateway int, c call) (status int) {
 	poll(r.t, c.method+" "+c.path+" is decided", func() bool {
 		status = r.manage(gateway, c, nil)
@@ -150,7 +151,7 @@ func register(id uuid.UUID) call {
 	return call{method: http.MethodPut, path: projectPath(id), body: `{"locks_per_minute": 1000000}`}
 }
 
-// signUp registers a customer, and chooses how its access will end.
+// signUp registers a customer and chooses how its key will be disabled.
 func (r *registryRound) signUp(gateway int) (c customer, ok bool) {
 	c.project = uuid.New()
 	path := projectPath(c.project)
@@ -189,7 +190,8 @@ func (r *registryRound) addFirstCustomers() {
 	})
 }
 
-// addCustomer signs up a customer that waits for its end. Unless that revokes its issued key, it may use a signed one.
+// addCustomer signs up a customer and queues it to be disabled. The customer may use a signed key, unless it will be
+// disabled by revoking its issued key.
 func (r *registryRound) addCustomer(gateway int) bool {
 	if r.adopts && oneIn(2) {
 		c, ok := r.moveIn(gateway)
@@ -267,7 +269,7 @@ func (r *registryRound) withClients(during func()) {
 	during()
 }
 
-// manageNext upgrades the billed customer, ends the access of the customer that has waited longest, and signs up new ones.
+// manageNext upgrades the billed customer, disables the customer that has been queued longest, and signs up new ones.
 func (r *registryRound) manageNext() {
 	r.managing.Lock()
 	defer r.managing.Unlock()
@@ -301,7 +303,7 @@ func (r *registryRound) manageNext() {
 		r.addKeyHolder(gateway)
 	}
 	if r.adopts {
-		r.tempt(gateway)
+		r.tryToReviveKeys(gateway)
 	}
 }
 
@@ -313,7 +315,7 @@ func (r *registryRound) noteEnded(c customer, gateway int) {
 	r.ended = append(r.ended, c)
 }
 
-// betweenCalls runs a step while the manager has no call under way.
+// betweenCalls runs a step while the manager has no call in flight.
 func (r *registryRound) betweenCalls(step func()) {
 	r.managing.Lock()
 	defer r.managing.Unlock()
@@ -322,7 +324,7 @@ func (r *registryRound) betweenCalls(step func()) {
 
 func (r *registryRound) stopManager() { r.betweenCalls(func() { r.managerStopped = true }) }
 
-// untilEnded waits until the manager has ended the access of further customers.
+// untilEnded waits until the manager has disabled the given number of additional customers.
 func (r *registryRound) untilEnded(more int) {
 	want := len(r.endedSoFar()) + more
 	poll(r.t, "the manager ends further keys", func() bool { return len(r.endedSoFar()) >= want })
@@ -340,7 +342,7 @@ func (r *registryRound) holdersSoFar() []keyHolder {
 	return slices.Clone(r.keyHolders)
 }
 
-// repeatAndAccept takes the steps of "After a restore" in docs/registry.md.
+// repeatAndAccept follows the steps under "After a restore" in docs/registry.md.
 func (r *registryRound) repeatAndAccept() {
 	for _, c := range r.endedSoFar() {
 		if r.manageUntilDecided(0, c.end) != http.StatusNotFound {
@@ -365,7 +367,7 @@ func (r *registryRound) processOf(gateway int) revocations.Process {
 	return revocations.Process{Gateway: gateway, Name: p.name, Started: p.started.Sub(r.start)}
 }
 
-// probe tries ended keys at a gateway, and reports whether any has passed.
+// probe tries disabled keys on a gateway and reports whether any was accepted.
 func (r *registryRound) probe(gateway int, ended []customer) (hasPassed bool) {
 	for _, c := range ended {
 		sent := r.now()
@@ -382,7 +384,7 @@ func (r *registryRound) probe(gateway int, ended []customer) (hasPassed bool) {
 	return hasPassed
 }
 
-// try sends a customer's key to the locks, or an adopted one also to the API.
+// try sends a request with a customer's key to the lock API. For an adopted key, it may call the upstream API instead.
 func (r *registryRound) try(gateway int, c customer) (status int) {
 	if c.isAdopted && oneIn(2) {
 		status, _ = r.callAPI(gateway, c.key)
@@ -410,22 +412,22 @@ func (r *registryRound) look(gateway int) revocations.Look {
 	return look
 }
 
-// isAboutKilled reports whether a notice only says that a process has fallen silent which no longer runs. That lasts for
-// minutes, and would excuse everything.
+// isAboutKilled reports whether a notice only says that a process that is no longer running has gone silent. Such a
+// notice lasts for minutes and would excuse every violation.
 func (r *registryRound) isAboutKilled(n health.Notice) bool {
 	isNamed := func(g *gateway) bool { return strings.Contains(n.Title+n.Text, g.process.Load().name) }
 	return n.Code == health.GatewaySilent.Code && !slices.ContainsFunc(r.gateways, isNamed)
 }
 
-// untilAllRefused waits until every gateway has all endings so far.
+// untilAllRefused waits until every gateway refuses all keys disabled so far.
 func (r *registryRound) untilAllRefused() {
 	for i := range r.gateways {
 		poll(r.t, "all ended keys are refused", func() bool { return !r.probe(i, r.endedSoFar()) })
 	}
 }
 
-// isWell tries all ended keys, and reports whether all gateways refuse them, and have no critical notice.
-func (r *registryRound) isWell() bool {
+// isHealthy reports whether every gateway refuses all disabled keys and has no critical notice.
+func (r *registryRound) isHealthy() bool {
 	for i := range r.gateways {
 		if r.look(i).Warns(r.processOf(i)) || r.probe(i, r.endedSoFar()) {
 			return false
@@ -434,7 +436,7 @@ func (r *registryRound) isWell() bool {
 	return true
 }
 
-// renew renews a holder's lease, and reports whether that was decided. A worker would abort after a refusal.
+// renew renews a holder's lease and reports whether the request was decided. A real worker would abort after a refusal.
 func (r *registryRound) renew(h keyHolder, gateway int) bool {
 	sent := r.now()
 	status := r.do(r.gateways[gateway].address, h.key, h.lease(http.MethodPatch), nil)
@@ -446,8 +448,8 @@ func (r *registryRound) renew(h keyHolder, gateway int) bool {
 	return true
 }
 
-// noteHolder notes the response that a holder has got. A gateway doesn't wait for an adopted key that it doesn't know, so it
-// may refuse a new one until it has read the change.
+// noteHolder records the response that a holder received. A gateway doesn't wait for an unknown adopted key to show up,
+// so it may refuse a new one until it has read the change.
 func (r *registryRound) noteHolder(h keyHolder, gateway int, sent time.Duration, status int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

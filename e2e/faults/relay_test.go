@@ -18,8 +18,8 @@ var (
 	relayRoundTrip = flag.Duration("relay-round-trip", 0, "internal: the time that TestRelayProcess adds to a round trip")
 )
 
-// distant returns an address at which every round trip to the server takes longer. The relay has a process of its own,
-// because the clients and judges of all setups can keep this process busy, which would multiply the distance.
+// distant returns the address of a relay that adds latency to every round trip to server. The relay runs in its own
+// process because the clients and checkers of all setups can keep this one busy, which would multiply the latency.
 func distant(t *testing.T, server string, roundTrip time.Duration) (address string) {
 	program, err := os.Executable()
 	must(t, err)
@@ -31,17 +31,17 @@ func distant(t *testing.T, server string, roundTrip time.Duration) (address stri
 	must(t, err)
 
 	must(t, cmd.Start())
-	t.Cleanup(func() { testkit.AwaitExit(t, cmd) }) // the end of the test's context has killed it
+	t.Cleanup(func() { testkit.AwaitExit(t, cmd) }) // already killed when the test's context was canceled
 
 	_, err = fmt.Fscanln(out, &address)
 	must(t, err)
 	return address
 }
 
-// TestRelayProcess is the process that distant starts. It prints its address, and runs until its input ends.
+// TestRelayProcess is the process that distant starts. It prints its address and runs until stdin is closed.
 func TestRelayProcess(t *testing.T) {
 	if *relayTo == "" {
-		t.Skip("the distant setups start this as a process of its own")
+		t.Skip("the distant setups start this as a separate process")
 	}
 
 	fmt.Println(relay.Distant(t, *relayTo, *relayRoundTrip))

@@ -14,15 +14,15 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/history"
 )
 
-const maxReported = 5 // violations of one round
+const maxReported = 5 // violations reported per round
 
-// counts describes one or more rounds.
+// counts holds the statistics for one or more rounds.
 type counts struct {
 	faults, requests, unknown, leases int
-	secondOwners, violations          int // that the fault doesn't excuse
+	secondOwners, violations          int // only those that the fault doesn't excuse
 	excusedOwners                     int
-	endedWaits                        int           // by a confirmed release
-	unchecked                         int           // locks that were too complex for the search for an order
+	endedWaits                        int           // waits canceled by a confirmed release
+	unchecked                         int           // locks too complex for the linearizability check
 	slowest                           time.Duration // from the end of a fault until all gateways grant locks
 }
 
@@ -32,7 +32,7 @@ func (c counts) String() string {
 		c.requests, c.unknown, c.leases, c.endedWaits, c.violations, c.secondOwners, c.excusedOwners, c.unchecked, c.slowest.Seconds())
 }
 
-// count counts what a check has found, and reports whether it's a failure of the product.
+// count records a checker's finding and reports whether it's a product failure.
 func (c *counts) count(kind history.Kind, excused []history.Kind) (isFailure bool) {
 	switch {
 	case kind == history.Unchecked:
@@ -50,15 +50,15 @@ func (c *counts) count(kind history.Kind, excused []history.Kind) (isFailure boo
 	return true
 }
 
-func TestCounts_TooComplexIsNoFailure(t *testing.T) {
+func TestCounts_UncheckedLockIsNotAFailure(t *testing.T) {
 	var c counts
 	if c.count(history.Unchecked, nil) || !c.count(history.StillTaken, nil) || c != (counts{unchecked: 1, violations: 1}) {
-		t.Errorf("got %v", c)
+		t.Errorf("after an Unchecked and a StillTaken finding: got %v, want one unchecked lock and only StillTaken counted as a failure", c)
 	}
 }
 
-// judge fails the test if the history has violations that the fault doesn't excuse.
-func (r *round) judge(s setup, f fault) counts {
+// check fails the test if the history has violations that the fault doesn't excuse.
+func (r *round) check(s setup, f fault) counts {
 	c := counts{
 		faults: 1, requests: len(r.history), leases: len(r.history.Where(history.Request.Granted)), slowest: r.resumed - r.ended,
 		unknown:    len(r.history.Where(func(r history.Request) bool { return r.Outcome == history.Unknown })),
@@ -70,11 +70,11 @@ func (r *round) judge(s setup, f fault) counts {
 			r.report(f, v)
 		}
 	}
-	if c.slowest > r.longestProbing() && c.violations == 0 { // one of the two projects got locks
+	if c.slowest > r.longestProbing() && c.violations == 0 { // only one of the two projects got locks in time
 		c.violations++
 		r.report(f, history.Violation{Kind: history.PauseTooLong, Detail: c.slowest.String()})
 	}
-	r.t.Logf("%s/%s: %v; %v", s.name, f.name, c, r.witness.looks)
+	r.t.Logf("%s/%s: %v; %v", s.name, f.name, c, r.statusChecker.polls)
 	r.saveIfFailed(f)
 	return c
 }
@@ -92,11 +92,11 @@ func (r *round) timeline() history.Timeline {
 func (r *round) report(f fault, v history.Violation) {
 	r.t.Errorf("%s: %v", f.name, v)
 	if v.Key != "" {
-		must(r.t, r.history.Draw(v.Key, filepath.Join(r.evidence, f.name+"-"+v.Key+".html")))
+		must(r.t, r.history.Draw(v.Key, filepath.Join(r.artifacts, f.name+"-"+v.Key+".html")))
 	}
 }
 
-// saveIfFailed writes the history: a line about the fault, and one for each request.
+// saveIfFailed saves the history if the test failed: one line for the fault, then one per request.
 func (r *round) saveIfFailed(f fault) {
 	if !r.t.Failed() {
 		return
@@ -107,16 +107,16 @@ func (r *round) saveIfFailed(f fault) {
 	for _, request := range r.history {
 		must(r.t, out.Encode(request))
 	}
-	must(r.t, os.WriteFile(filepath.Join(r.evidence, f.name+".jsonl"), lines.Bytes(), 0o600))
+	must(r.t, os.WriteFile(filepath.Join(r.artifacts, f.name+".jsonl"), lines.Bytes(), 0o600))
 }
 
-// evidenceFolder returns a folder that stays if the test fails.
-func evidenceFolder(t *testing.T) string {
+// artifactDir returns a temporary directory that is kept if the test fails.
+func artifactDir(t *testing.T) string {
 	dir, err := os.MkdirTemp("", "gateway-faults-")
 	must(t, err)
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("histories, pictures and logs are in %s", dir)
+			t.Logf("histories, diagrams and logs are in %s", dir)
 		} else {
 			must(t, os.RemoveAll(dir))
 		}
@@ -124,7 +124,7 @@ func evidenceFolder(t *testing.T) string {
 	return dir
 }
 
-// summary adds up the rounds of each setup.
+// summary totals the counts for each setup.
 type summary struct {
 	mu     sync.Mutex
 	setups map[string]counts

@@ -18,26 +18,26 @@ import (
 // round is one fault, with the clients that run before, during and after it.
 type round struct {
 	*deployment
-	t       *testing.T
-	random  *rand.Rand // only for the fault: clients would draw from it in another order each time
-	start   time.Time
-	http    *http.Client
-	witness *witness
+	t             *testing.T
+	random        *rand.Rand // only for the fault, because clients would use it in a nondeterministic order
+	start         time.Time
+	http          *http.Client
+	statusChecker *statusChecker
 
-	credentials [2]string // of the main project and the other one
-	counter     client    // of a new project, which has a small quota
+	credentials [2]string // for mainProject and otherProject
+	counter     client    // belongs to a new project with a small quota
 	clients     sync.WaitGroup
-	served      []*atomic.Int64 // turns of each waiter
+	served      []*atomic.Int64 // number of times each waiter got the lock
 	stopping    atomic.Bool
-	resting     atomic.Bool // for faults that requests would help gateways to notice
+	resting     atomic.Bool // pauses the clients, for faults that traffic would help the gateways notice
 
-	began, ended time.Duration // the fault
-	resumed      time.Duration // all gateways had granted a lock again
+	began, ended time.Duration // when the fault began and ended
+	resumed      time.Duration // when every gateway had granted a lock again
 
 	mu       sync.Mutex
 	history  history.History
 	holders  []client
-	released []client // leases that would outlast the round
+	released []client // owners of released leases that would otherwise have outlasted the round
 }
 
 func newRound(t *testing.T, d *deployment, random *rand.Rand) *round {
@@ -45,14 +45,14 @@ func newRound(t *testing.T, d *deployment, random *rand.Rand) *round {
 	// The two clocks drift apart while a virtual machine corrects its time.
 	start := time.Now().Round(0)
 
-	r := &round{deployment: d, t: t, random: random, start: start, witness: newWitness(t, d)}
+	r := &round{deployment: d, t: t, random: random, start: start, statusChecker: newStatusChecker(t, d)}
 	r.http = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 100}, Timeout: 20 * time.Second}
 	r.credentials = [2]string{r.mint(mainProject), r.mint(otherProject)}
 	return r
 }
 
-// play runs a round.
-func play(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
+// runRound runs the clients through one fault and returns the finished round.
+func runRound(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
 	r := newRound(t, d, random)
 	defer r.http.CloseIdleConnections()
 	r.counter = r.newClient(r.mint(uuid.New()), "quota", 0)
@@ -67,12 +67,12 @@ func play(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
 	testkit.Eventually(t, "there are holders", func() bool { return r.addHolders() > 0 })
 	granting := false
 	r.underLoad(func() {
-		defer r.witness.watch(r.resting.Load)()
+		defer r.statusChecker.watch(r.resting.Load)()
 		r.sleep(time.Second/2, time.Second)
 		r.began = time.Since(r.start)
 		f.inject(r)
 		r.ended = time.Since(r.start)
-		r.witness.setHealthy(true)
+		r.statusChecker.setHealthy(true)
 		granting = r.grantsWithin(r.longestProbing())
 		r.resumed = time.Since(r.start)
 		r.sleep(time.Second/2, time.Second)
@@ -80,7 +80,7 @@ func play(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
 			r.untilAllServed()
 		}
 	})
-	if granting { // otherwise the judge reports the pause
+	if granting { // otherwise the checker reports the pause
 		r.challengeHolders()
 		r.readReleased()
 		r.useUpQuota()
@@ -109,7 +109,7 @@ func (r *round) record(request history.Request) {
 
 func (r *round) anyGateway() int { return rand.IntN(len(r.gateways)) }
 
-// grantsWithin reports whether every gateway grants locks to both projects within some time.
+// grantsWithin reports whether every gateway grants locks to both projects within limit.
 func (r *round) grantsWithin(limit time.Duration) bool {
 	deadline := time.Now().Add(limit)
 	for i := range r.gateways {
@@ -125,12 +125,12 @@ func (r *round) grantsWithin(limit time.Duration) bool {
 	return true
 }
 
-// insist repeats a request until the store has decided it.
-func (r *round) insist(c client, op history.Op) {
+// retryUntilDecided retries a request until the store decides it.
+func (r *round) retryUntilDecided(c client, op history.Op) {
 	poll(r.t, "the store decides a request", func() bool { return c.send(op, r.anyGateway()).Decided() })
 }
 
-// poll is testkit.Eventually for conditions that put load on a server.
+// poll is like testkit.Eventually, but polls more slowly, for conditions that put load on a server.
 func poll(t *testing.T, what string, condition func() bool) {
 	t.Helper()
 	testkit.Eventually(t, what, func() bool {

@@ -26,12 +26,12 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// The setup "api" has customers of an API instead of lock clients, and only a witness as its judge. Most faults last long
-// enough for the witness to demand an alarm, and then calm.
+// The "api" setup has API customers instead of lock clients, and its only checker is a statusChecker. Most faults last
+// long enough for the checker to require a critical notice and then require it to clear.
 const (
-	apiCustomers = 6
-	apiPatience  = 3 * time.Second // time after which a customer's client leaves
-	apiPhase     = statusDelay + 25*time.Second
+	apiCustomers     = 6
+	apiClientTimeout = 3 * time.Second // how long a customer waits before disconnecting
+	apiPhase         = statusDelay + 25*time.Second
 )
 
 var apiRoutes = []string{"/orders", "/search"}
@@ -52,19 +52,19 @@ var apiFaults = []apiFault{
 	{"store-down", stopStore, apiPhase},
 }
 
-// apiRound is one fault, on a deployment of its own.
+// apiRound is one fault with its own deployment.
 type apiRound struct {
 	*deployment
-	t       *testing.T
-	random  *rand.Rand
-	witness *witness
+	t             *testing.T
+	random        *rand.Rand
+	statusChecker *statusChecker
 
 	projects []uuid.UUID
 	policy   string
-	handler  atomic.Pointer[http.HandlerFunc] // the API; nil while it works
+	handler  atomic.Pointer[http.HandlerFunc] // the broken API's handler; nil while the API is healthy
 }
 
-// runAPISetup starts the selected faults side by side, and returns their number.
+// runAPISetup starts the selected faults concurrently and returns how many it started.
 func runAPISetup(t *testing.T, selected *regexp.Regexp) (started int) {
 	for i, f := range apiFaults {
 		if !selected.MatchString("api/" + f.name) {
@@ -77,7 +77,7 @@ func runAPISetup(t *testing.T, selected *regexp.Regexp) (started int) {
 			random := rand.New(rand.NewPCG(*seed, math.MaxUint64-uint64(i))) //nolint:gosec // an index
 			end := time.Now().Add(*duration)
 			for pass := 0; pass == 0 || time.Now().Before(end); pass++ {
-				t.Run("trial", func(t *testing.T) { deployAPI(t, random).play(f) })
+				t.Run("trial", func(t *testing.T) { deployAPI(t, random).run(f) })
 			}
 		})
 	}
@@ -109,11 +109,11 @@ func deployAPI(t *testing.T, random *rand.Rand) *apiRound {
 		d.settings["GATEWAY_UPSTREAM"] = api.URL
 		must(t, os.WriteFile(d.settings["GATEWAY_POLICY_FILE"], []byte(r.policy), 0o600))
 	}}, true)
-	r.witness = newWitness(t, r.deployment)
+	r.statusChecker = newStatusChecker(t, r.deployment)
 	return r
 }
 
-func (r *apiRound) play(f apiFault) {
+func (r *apiRound) run(f apiFault) {
 	ctx, stop := context.WithCancel(r.t.Context())
 	var clients sync.WaitGroup
 	for _, project := range r.projects {
@@ -123,8 +123,8 @@ func (r *apiRound) play(f apiFault) {
 		clients.Go(func() { r.keepCalling(ctx, forged, false) })
 	}
 
-	r.witness.setHealthy(true)
-	stopWatching := r.witness.watch(func() bool { return false })
+	r.statusChecker.setHealthy(true)
+	stopWatching := r.statusChecker.watch(func() bool { return false })
 	time.Sleep(15 * time.Second)
 	repair := f.inject(r)
 	time.Sleep(f.lasts)
@@ -134,7 +134,7 @@ func (r *apiRound) play(f apiFault) {
 	stopWatching()
 	stop()
 	clients.Wait()
-	r.t.Logf("api/%s: %v", f.name, r.witness.looks)
+	r.t.Logf("api/%s: %v", f.name, r.statusChecker.polls)
 }
 
 func (r *apiRound) sign(secret string, project uuid.UUID) string {
@@ -143,9 +143,9 @@ func (r *apiRound) sign(secret string, project uuid.UUID) string {
 	return key
 }
 
-// keepCalling calls each route at each gateway in turn. The witness doesn't hear of a stranger's responses.
+// keepCalling calls each route on each gateway in turn. It reports responses to the status checker only if isCustomer is true.
 func (r *apiRound) keepCalling(ctx context.Context, key string, isCustomer bool) {
-	client := &http.Client{Transport: &http.Transport{}, Timeout: apiPatience}
+	client := &http.Client{Transport: &http.Transport{}, Timeout: apiClientTimeout}
 	defer client.CloseIdleConnections()
 
 	longestPause := time.Second
@@ -171,7 +171,7 @@ func (r *apiRound) keepCalling(ctx context.Context, key string, isCustomer bool)
 		}
 
 		if isCustomer {
-			r.witness.note(gateway, route, key, status)
+			r.statusChecker.note(gateway, route, key, status)
 		}
 	}
 }
@@ -179,18 +179,18 @@ func (r *apiRound) keepCalling(ctx context.Context, key string, isCustomer bool)
 // edit replaces what a regular expression matches.
 type edit struct{ pattern, replacement string }
 
-// editPolicy makes one or two edits. Some harm all customers, some a few of them or one route, and some none.
+// editPolicy makes one or two random edits. An edit may affect all customers, a few customers, one route, or nothing.
 func editPolicy(r *apiRound) (repair func()) {
 	someRoutes := []string{"/orders", "/search", "/(?:orders|search)", "/(?:orders|search)"}[r.random.IntN(4)]
-	ofRoutes := func(members string) edit { return edit{`(?m)^(  ` + someRoutes + `): .*$`, "$1: {" + members + "}"} }
+	setRouteFields := func(fields string) edit { return edit{`(?m)^(  ` + someRoutes + `): .*$`, "$1: {" + fields + "}"} }
 	edits := []edit{
 		{`(?m)^  (` + someRoutes + `):`, "  /v2$1:"},
-		ofRoutes("auth: deny"),
-		ofRoutes("auth: required"),
-		ofRoutes("auth: {roles: [anon]}, key_header: X-Api-Key"),
-		ofRoutes("auth: {roles: [service_role], permissions: [order]}, key_header: X-Api-Key"),
-		ofRoutes("auth: {roles: [service_role], permissions: [orders]}, key_header: X-Api-Key"),
-		ofRoutes(`auth: required, key_header: X-Api-Key, upstream: "http://` + redistest.FreeAddr(r.t) + `"`),
+		setRouteFields("auth: deny"),
+		setRouteFields("auth: required"),
+		setRouteFields("auth: {roles: [anon]}, key_header: X-Api-Key"),
+		setRouteFields("auth: {roles: [service_role], permissions: [order]}, key_header: X-Api-Key"),
+		setRouteFields("auth: {roles: [service_role], permissions: [orders]}, key_header: X-Api-Key"),
+		setRouteFields(`auth: required, key_header: X-Api-Key, upstream: "http://` + redistest.FreeAddr(r.t) + `"`),
 		{fmt.Sprintf(`(?m)^.*customer-[0-%d]}\n`, r.random.IntN(apiCustomers)), ""},
 		{`requests_per_minute: \d+`, "requests_per_minute: 10"},
 	}
@@ -212,7 +212,7 @@ func (r *apiRound) writePolicy(text string) {
 	must(r.t, os.Rename(path+".new", path))
 }
 
-// editSettings restarts one gateway after the other with another setting.
+// editSettings changes one setting with a rolling restart.
 func editSettings(r *apiRound) (repair func()) {
 	edits := [][2]string{
 		{"GATEWAY_JWT_SECRET", strings.Repeat("w", 32)},
@@ -245,7 +245,7 @@ func (r *apiRound) restartAll() {
 func breakAPI(r *apiRound) (repair func()) {
 	prefix := []string{"/", "/orders"}[r.random.IntN(2)]
 	status := []int{0, http.StatusInternalServerError, http.StatusServiceUnavailable, http.StatusForbidden}[r.random.IntN(4)]
-	r.t.Logf("below %s, the API responds with %d, where 0 means never", prefix, status)
+	r.t.Logf("under %s, the API responds with status %d (0 means that it hangs)", prefix, status)
 
 	r.handler.Store(new(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		switch {
@@ -259,7 +259,7 @@ func breakAPI(r *apiRound) (repair func()) {
 	return func() { r.handler.Store(nil) }
 }
 
-// failMostRequests makes four of five requests fail.
+// failMostRequests makes four out of five requests fail.
 func failMostRequests(r *apiRound) (repair func()) {
 	r.handler.Store(new(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if rand.N(5) > 0 {
@@ -270,10 +270,10 @@ func failMostRequests(r *apiRound) (repair func()) {
 }
 
 func stopStore(r *apiRound) (repair func()) {
-	r.witness.setHealthy(false)
+	r.statusChecker.setHealthy(false)
 	r.redis.primary.Kill()
 	return func() {
 		r.redis.primary.Restart(r.t)
-		r.witness.setHealthy(true)
+		r.statusChecker.setHealthy(true)
 	}
 }

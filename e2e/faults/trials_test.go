@@ -10,24 +10,24 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// A trial needs about a third of a processor. With many more trials, a healthy store would miss the gateway's timeout,
-// and the judge would blame the fault.
+// A trial needs about a third of a CPU. With many more trials, a healthy store would miss the gateway's timeout, and the
+// checker would blame the fault.
 const trialsPerProcessor = 3
 
-// Each running trial of any setup takes one of the places.
+// Each running trial takes one slot. All setups share the slots.
 var (
-	placeCount = int64(trialsPerProcessor * runtime.GOMAXPROCS(0))
-	places     = semaphore.NewWeighted(placeCount)
+	trialSlotCount = int64(trialsPerProcessor * runtime.GOMAXPROCS(0))
+	trialSlots     = semaphore.NewWeighted(trialSlotCount)
 )
 
-// trial is a subtest with servers and gateways of its own.
+// trial is a subtest with its own servers and gateways.
 type trial struct {
 	name      string
-	runsAlone bool // its clients use all the CPU time that they get
-	play      func(*testing.T, *rand.Rand)
+	runsAlone bool // its clients use all available CPU time
+	run       func(*testing.T, *rand.Rand)
 }
 
-// runTrials runs each trial that draw returns as soon as there is a place. It draws again until the time is over.
+// runTrials runs each trial that draw returns as soon as a slot is free. It keeps calling draw until the -for duration has elapsed.
 func runTrials(t *testing.T, random *rand.Rand, draw func() []trial) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -41,15 +41,15 @@ func runTrials(t *testing.T, random *rand.Rand, draw func() []trial) {
 
 			needed := int64(1)
 			if next.runsAlone {
-				needed = placeCount
+				needed = trialSlotCount
 			}
-			must(t, places.Acquire(t.Context(), needed))
+			must(t, trialSlots.Acquire(t.Context(), needed))
 
-			// Trials run side by side, so each needs its own generator for a seed to repeat its choices.
+			// Trials run concurrently, so each needs its own generator for the seed to reproduce its choices.
 			own := rand.New(rand.NewPCG(random.Uint64(), random.Uint64()))
 			running.Go(func() {
-				defer places.Release(needed)
-				t.Run(next.name, func(t *testing.T) { next.play(t, own) })
+				defer trialSlots.Release(needed)
+				t.Run(next.name, func(t *testing.T) { next.run(t, own) })
 			})
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// Workers compete for a few locks with short leases. Holders have a lock each, for the whole round.
+// Workers compete for a few locks with short leases. Holders each keep one lock for the whole round.
 const (
 	contendedLocks = 4
 	workersPerLock = 3
@@ -19,7 +19,7 @@ const (
 
 func oneIn(n int) bool { return rand.IntN(n) == 0 }
 
-// pause keeps the load low enough for several trials to run at once on a small machine.
+// pause keeps the load low enough for several trials to run concurrently on a small machine.
 func pause() { time.Sleep(10*time.Millisecond + rand.N(400*time.Millisecond)) }
 
 // underLoad runs the clients until during returns.
@@ -75,21 +75,21 @@ func (r *round) work(c client, home int) {
 	}
 }
 
-// operate reads a lock, and sometimes frees the lease that it saw.
+// operate acts as an operator: it reads a lock and sometimes force-releases the lease that it saw.
 func (r *round) operate(c client) {
 	if c.ifMatch = c.send(history.Read, r.anyGateway()).Lease.Token; c.ifMatch != 0 && oneIn(15) {
 		c.send(history.ForceRelease, r.anyGateway())
 	}
 }
 
-// addHolders lets many clients acquire a lock each, at once. It returns the number of holders so far.
-// Faults call it when new leases are most at risk.
+// addHolders has many clients concurrently acquire one lock each, and returns the total number of holders. Faults call
+// it when new leases are most at risk.
 func (r *round) addHolders() int {
 	count := 100
 	if quick() {
 		count = 20
 	}
-	atOnce(count, r.addHolder)
+	concurrently(count, r.addHolder)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return len(r.holders)
@@ -103,7 +103,7 @@ func (r *round) addHolder() {
 	}
 }
 
-// amidRequests strikes in the middle of a burst of requests. Paced clients alone would rarely have one in flight.
+// amidRequests calls strike in the middle of a burst of requests. The paced clients alone would rarely have a request in flight.
 func (r *round) amidRequests(strike func()) {
 	const burst = 30
 	done := make(chan struct{}, burst)
@@ -127,16 +127,15 @@ func (r *round) rival(holder client) client {
 	return r.newClient(holder.credential, holder.key, holder.ttl)
 }
 
-// challengeHolders makes every lost lease show in the history: a rival tries to take the lock, and
-// then the holder renews it.
+// challengeHolders exposes any lost lease in the history: a rival tries to take each lock, and then the holder renews it.
 func (r *round) challengeHolders() {
 	for _, holder := range r.holders {
-		r.insist(r.rival(holder), history.Acquire)
-		r.insist(holder, history.Renew)
+		r.retryUntilDecided(r.rival(holder), history.Acquire)
+		r.retryUntilDecided(holder, history.Renew)
 	}
 }
 
-// acquireAndRelease releases a long lease at another gateway than the one that has granted it.
+// acquireAndRelease acquires a long lease through one gateway and releases it through another.
 func (r *round) acquireAndRelease() {
 	c, home := r.newClient(r.credentials[0], newKey("released"), holderTTL), r.anyGateway()
 	if c.send(history.Acquire, home).Granted() && c.send(history.Release, (home+1)%len(r.gateways)).Outcome == history.OK {
@@ -146,22 +145,22 @@ func (r *round) acquireAndRelease() {
 	}
 }
 
-// readReleased makes every lease that has come back show in the history.
+// readReleased reads each released lock, so that any lease that reappeared shows up in the history.
 func (r *round) readReleased() {
 	for _, c := range r.released {
-		r.insist(r.rival(c), history.Read)
+		r.retryUntilDecided(r.rival(c), history.Read)
 	}
 }
 
 // useUpQuota reaches the limit with concurrent requests.
 func (r *round) useUpQuota() {
 	poll(r.t, "the quota is used up", func() bool {
-		atOnce(quota/2, func() { r.counter.send(history.Count, r.anyGateway()) })
+		concurrently(quota/2, func() { r.counter.send(history.Count, r.anyGateway()) })
 		return r.counter.send(history.Count, r.anyGateway()).Outcome == history.OverQuota
 	})
 }
 
-func atOnce(count int, do func()) {
+func concurrently(count int, do func()) {
 	var all sync.WaitGroup
 	for range count {
 		all.Go(do)

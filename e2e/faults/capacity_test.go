@@ -17,7 +17,7 @@ import (
 
 var floodSize = flag.Int("flood", 100_000, "number of requests in the fault redis-small/flood")
 
-// startSmallRedis starts a Redis like the smallest of a provider: it hides its limit, and evicts leases beyond it.
+// startSmallRedis imitates a provider's smallest Redis plan, which hides its memory limit and evicts leases when it's exceeded.
 func startSmallRedis(t *testing.T, d *deployment) {
 	d.redis = &shard{t: t, primary: redistest.Start(t, "--maxmemory", "30mb", "--maxmemory-policy", "volatile-lru", "--appendonly", "no")}
 	d.settings["GATEWAY_STORE"] = "redis://" + relay.HideLimit(t, d.redis.primary.Addr)
@@ -28,11 +28,11 @@ var smallRedisFaults = []fault{
 		r.flood(*floodSize)
 		info := r.redis.primary.Client(r.t).InfoMap(r.t.Context())
 		if evicted := info.Item("Stats", "evicted_keys"); evicted != "0" {
-			r.t.Errorf("Redis has evicted %s keys", evicted)
+			r.t.Errorf("Redis evicted %s keys during the flood, want 0", evicted)
 		}
 		r.t.Logf("%d requests; Redis used at most %s", *floodSize, info.Item("Memory", "used_memory_peak_human"))
 	}},
-	// Locks work again only if the history makes room.
+	// Locks work again only if the audit history frees some memory.
 	{name: "full", floods: true, final: true, inject: func(r *round) {
 		r.flood(10_000)
 		time.Sleep(2 * time.Second) // until the events are written
@@ -54,7 +54,7 @@ const quotaTrigger = `CREATE FUNCTION public.no_room() RETURNS trigger LANGUAGE 
 	CREATE TRIGGER no_room BEFORE INSERT ON gateway_locks.leases EXECUTE FUNCTION public.no_room()`
 
 var smallPostgresFaults = []fault{
-	{name: "full", skipsLines: true, floods: true, final: true, inject: func(r *round) {
+	{name: "full", skipsQueues: true, floods: true, final: true, inject: func(r *round) {
 		r.flood(10_000)
 		time.Sleep(2 * time.Second) // until the events are written
 		var size int64
@@ -63,22 +63,23 @@ var smallPostgresFaults = []fault{
 	}},
 }
 
-// flood acquires and releases new locks, and fails the test if one is refused. The requests are too many for the judge.
+// flood acquires and releases new locks, and fails the test if any request is refused. There are too many requests to
+// record in the history.
 func (r *round) flood(requests int) {
 	var sent, refused atomic.Int64
-	atOnce(32, func() {
+	concurrently(32, func() {
 		for sent.Add(2) <= int64(requests) {
 			c, gateway := r.newClient(r.credentials[0], newKey("flood"), holderTTL), r.gateways[r.anyGateway()]
 			for _, op := range []history.Op{history.Acquire, history.Release} {
 				response, body, err := c.exchange(op, gateway.address)
 				failed := err != nil || response.StatusCode >= http.StatusMultipleChoices
 				if failed && refused.Add(1) == 1 {
-					r.t.Errorf("%s after %d requests: %s %v", op, sent.Load(), body, err)
+					r.t.Errorf("%s after %d requests: got body %s and error %v, want success", op, sent.Load(), body, err)
 				}
 			}
 		}
 	})
 	if n := refused.Load(); n > 0 {
-		r.t.Errorf("%d of %d requests were refused", n, requests)
+		r.t.Errorf("%d of %d requests were refused, want none", n, requests)
 	}
 }
