@@ -76,7 +76,7 @@ func buildCommit(commit, path string) error {
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(source) //nolint:errcheck // a temporary folder
+	defer os.RemoveAll(source) //nolint:errcheck // a temporary directory
 	if err := checkOut(commit, source); err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ func TestTraffic_FindsSecrets(t *testing.T) {
 		"a request id 0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d23":  false,
 	} {
 		if found := tr.findSecret(text) != ""; found != want {
-			t.Errorf("%q: found %v, want %v", text, found, want)
+			t.Errorf("findSecret(%q): found a secret = %v, want %v", text, found, want)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func (s Suite) buildAndRun(m *testing.M) error {
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
+	defer os.RemoveAll(dir) //nolint:errcheck // a temporary directory
 
 	if s.Build == nil {
 		s.Build = buildLikeTests

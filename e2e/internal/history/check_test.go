@@ -13,7 +13,7 @@ const ttl = 10 * time.Second
 
 func seconds(n float64) time.Duration { return time.Duration(n * float64(time.Second)) }
 
-// at returns a request that was sent at a second and took a tenth of one.
+// at returns a request that was sent at the given second and took 100 ms.
 func at(second float64, owner string, op Op, outcome Outcome) Request {
 	return Request{Op: op, Key: "key", Owner: owner, TTL: ttl, Sent: seconds(second), Received: seconds(second + 0.1), Outcome: outcome}
 }
@@ -67,7 +67,7 @@ func TestCheck_AcceptsCorrectHistories(t *testing.T) {
 		"quota with a lost reply": {counted(1, 1, OK), counted(0, 0, Unknown), counted(1, 3, OK)},
 	} {
 		if found := h.Check(); found != nil {
-			t.Errorf("%s: %v", name, found)
+			t.Errorf("%s: got violations %v, want none", name, found)
 		}
 	}
 }
@@ -79,13 +79,13 @@ func TestCheck_FindsViolations(t *testing.T) {
 	}{
 		"two owners":               {History{first, granted(1, "b", 6)}, []Kind{SecondOwner, NotLinearizable}},
 		"renewal forgotten":        {History{first, renewed(5, "a", 5), granted(12, "b", 6)}, []Kind{SecondOwner, NotLinearizable}},
-		"unknown is no excuse":     {History{first, at(1, "b", Acquire, Unknown), granted(2, "b", 6)}, []Kind{SecondOwner, NotLinearizable}},
-		"no grace":                 {History{first, granted(10.5, "b", 6).receivedAt(12)}, []Kind{NotLinearizable}},
+		"two owners after unknown": {History{first, at(1, "b", Acquire, Unknown), granted(2, "b", 6)}, []Kind{SecondOwner, NotLinearizable}},
+		"granted during grace":     {History{first, granted(10.5, "b", 6).receivedAt(12)}, []Kind{NotLinearizable}},
 		"held too long":            {History{first, read(12).showing("a", 5, 10)}, []Kind{NotLinearizable}},
 		"stale read":               {History{first, renewed(1, "a", 5), read(2).showing("a", 5, 10)}, []Kind{NotLinearizable}},
 		"released lease is back":   {History{first, at(1, "a", Release, OK), read(2).showing("a", 5, 10)}, []Kind{NotLinearizable}},
 		"displaced owner renews":   {History{first, forced(1, 5, OK), renewed(2, "a", 5)}, []Kind{NotLinearizable}},
-		"released by a stranger":   {History{first, at(1, "b", Release, OK)}, []Kind{NotLinearizable}},
+		"released by a non-owner":  {History{first, at(1, "b", Release, OK)}, []Kind{NotLinearizable}},
 		"seen, then gone":          {History{at(0, "a", Acquire, Unknown), read(1).showing("a", 5, 10), granted(2, "b", 6)}, []Kind{RolledBack}},
 		"renewal refused":          {History{first, at(1, "a", Renew, Lost)}, []Kind{LeaseLost, NotLinearizable}},
 		"renewal with a new token": {History{first, renewed(1, "a", 6)}, []Kind{LeaseLost, NotLinearizable}},
@@ -100,7 +100,7 @@ func TestCheck_FindsViolations(t *testing.T) {
 	} {
 		found := c.history.Check()
 		if !slices.EqualFunc(found, c.want, func(v Violation, k Kind) bool { return v.Kind == k }) {
-			t.Errorf("%s: %v, want %q", name, found, c.want)
+			t.Errorf("%s: got violations %v, want %q", name, found, c.want)
 		}
 	}
 }
@@ -111,6 +111,6 @@ func TestDraw_ShowsTheRequests(t *testing.T) {
 		t.Fatal(err)
 	}
 	if page, err := os.ReadFile(path); err != nil || !strings.Contains(string(page), second.String()) {
-		t.Errorf("the picture doesn't show %v: %v", second, err)
+		t.Errorf("the diagram doesn't show request %v (read error: %v)", second, err)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// inPool makes an acquire one with two slots. Slot 0 means that the response names none.
+// inPool turns r into an acquire on a pool of two slots. Slot 0 means that the response doesn't report a slot.
 func (r Request) inPool(slot int) Request {
 	r.Pool, r.Slots = r.Key, 2
 	if slot > 0 {
@@ -14,7 +14,7 @@ func (r Request) inPool(slot int) Request {
 	return r
 }
 
-func TestCheck_KnowsReservationsAndSlots(t *testing.T) {
+func TestCheck_HandlesReservationsAndSlots(t *testing.T) {
 	released, reserved := at(1, "a", Release, OK), read(1.5).showing(nextInLine, 6, 1.05)
 	inSlot := read(1).showing("a", 5, 10)
 	inSlot.Key = "key.slot-2"
@@ -35,7 +35,7 @@ func TestCheck_KnowsReservationsAndSlots(t *testing.T) {
 	} {
 		found := c.history.Check()
 		if !slices.EqualFunc(found, c.want, func(v Violation, k Kind) bool { return v.Kind == k }) {
-			t.Errorf("%s: %v, want %q", name, found, c.want)
+			t.Errorf("%s: got violations %v, want %q", name, found, c.want)
 		}
 	}
 }
@@ -45,7 +45,7 @@ func TestCheckTurns_CountsFromTheEndOfTheFault(t *testing.T) {
 	h[0].Waits, h[1].Waits = true, true
 	for healed, want := range map[float64]int{5: 1, 15: 0} {
 		if found := h.CheckTurns(Timeline{Healed: seconds(healed)}, seconds(10)); len(found) != want {
-			t.Errorf("healed after %v s: %v", healed, found)
+			t.Errorf("fault ended after %v s: got violations %v, want %d", healed, found, want)
 		}
 	}
 }

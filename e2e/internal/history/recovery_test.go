@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestCheckRecovery(t *testing.T) {
+func TestCheckRecovery_FindsUndoneReleasesAndLongPauses(t *testing.T) {
 	released, back := at(1, "a", Release, OK), read(3).showing("a", 5, 10)
 	refused := at(3, "b", Acquire, Held).showing("a", 0, 10)
 	late := granted(5.1, "c", 9)
@@ -21,7 +21,7 @@ func TestCheckRecovery(t *testing.T) {
 		"read after the release":           {History{first, released, back}, 0, []Kind{ReleaseUndone}},
 		"refusal after the release":        {History{first, released, refused}, 0, []Kind{ReleaseUndone}},
 		"renewal after a force release":    {History{first, forced(1, 5, OK), renewed(2, "a", 5)}, 0, []Kind{ReleaseUndone}},
-		"others' unknowns are no excuse":   {History{first, released, at(2, "b", Acquire, Unknown), back}, 0, []Kind{ReleaseUndone}},
+		"rival's acquire outcome unknown":  {History{first, released, at(2, "b", Acquire, Unknown), back}, 0, []Kind{ReleaseUndone}},
 		"gateway stopped before":           {History{first, released, back}, 0.5, []Kind{ReleaseUndone}},
 		"gateway stopped afterwards":       {History{first, released, back}, 2, nil},
 		"release of unknown outcome":       {History{first, at(0.5, "a", Release, Unknown), released, back}, 0, nil},
@@ -32,7 +32,7 @@ func TestCheckRecovery(t *testing.T) {
 	} {
 		found := c.history.CheckRecovery(Timeline{Stopped: map[int]time.Duration{0: seconds(c.stopped)}, LongestPause: seconds(5)})
 		if !slices.EqualFunc(found, c.want, func(v Violation, k Kind) bool { return v.Kind == k }) {
-			t.Errorf("%s: %v, want %q", name, found, c.want)
+			t.Errorf("%s: got violations %v, want %q", name, found, c.want)
 		}
 	}
 }
