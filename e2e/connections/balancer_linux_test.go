@@ -150,7 +150,7 @@ func (b *balancer) behaviorFor(client string) behavior {
 }
 
 func (b *balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	b.logEvent("%s gets %s from %s, with %s", b.address, r.Method, r.RemoteAddr, r.Proto)
+	b.logEvent("%s received %s from %s over %s", b.address, r.Method, r.RemoteAddr, r.Proto)
 	b.waitWhile(func() bool { return b.behaviorFor(r.RemoteAddr).has(freezes) })
 
 	switch now := b.behaviorFor(r.RemoteAddr); {

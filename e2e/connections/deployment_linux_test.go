@@ -148,7 +148,7 @@ func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) (*harness.
 	cmd.Stderr = log
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("the log of %s:\n%s", cmd.Path, log)
+			t.Logf("log of %s:\n%s", cmd.Path, log)
 		}
 	})
 

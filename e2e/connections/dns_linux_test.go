@@ -63,7 +63,7 @@ func (n *network) lookUp() []string {
 		wait.Sleep(n.t.Context(), lateLookup)
 	}
 
-	n.logEvent("a lookup finds %v", addresses[r])
+	n.logEvent("DNS lookup returned %v", addresses[r])
 	return addresses[r]
 }
 

@@ -1,9 +1,9 @@
 // Package connections tests that clients keep their locks through DNS and connection failures. The conformance suite
 // can't cover this because it runs on virtual time without sockets.
 //
-// A scenario is a timeline of how the gateway's DNS name and two load balancers behave. Each
-// client runs it in a separate process, with its own name server and balancers on loopback. All balancers lead to one
-// real gateway, which the test uses to see whether the client kept its lock.
+// A scenario is a timeline of how the gateway's DNS name and two load balancers behave. Each client runs it in a
+// separate process, with its own name server and balancers on loopback. All balancers lead to one real gateway, which
+// the test uses to see whether the client kept its lock.
 //
 // The scenarios in deployed_linux_test.go instead run full Redis-backed gateways behind the manual's haproxy
 // configuration. In some, one of several gateways loses its connection to the store. In others, a lone gateway
@@ -28,7 +28,7 @@
 // If the last release reliably keeps its lock in a scenario, the next release must too. To run a new scenario with the
 // last release's clients, gateways and haproxy configuration:
 //
-//	go test -v -scenes connections/SCENARIO -clients /path/to/its/checkout
+//	go test -v -scenarios connections/SCENARIO -clients /path/to/its/checkout
 //
 // The tests require Linux for its loopback addresses and socket filters.
 package connections

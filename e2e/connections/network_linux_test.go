@@ -140,7 +140,7 @@ func (n *network) follow(states []state, zero time.Time) {
 }
 
 func (n *network) enter(s state) {
-	n.logEvent("the state of second %d begins", s.from)
+	n.logEvent("entering the state scheduled for second %d", s.from)
 	n.a.setBehavior(s.a)
 	n.b.setBehavior(s.b)
 	n.setName(s.name)
@@ -171,6 +171,6 @@ func (n *network) showEvents() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.t.Failed() {
-		n.t.Log("this has happened:\n" + strings.Join(n.events, "\n"))
+		n.t.Log("event log:\n" + strings.Join(n.events, "\n"))
 	}
 }

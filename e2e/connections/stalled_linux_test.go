@@ -18,7 +18,7 @@ const (
 	stalledListenerSize = stalledOpenFiles / 2
 
 	stalledRequests = stalledListenerSize * 3 / 2 // size of the initial burst
-	minStalled      = stalledListenerSize * 2 / 3 // slightly below the part of one address's share that forwarded requests may use
+	minStalled      = stalledListenerSize * 2 / 3 // just under the number of connections that one address may use for forwarded requests
 
 	stalledTime = clientconn.DefaultSendTimeout + 5*time.Second
 )
@@ -84,7 +84,7 @@ func (c *customers) pauseDownload() (resume func()) {
 
 	return func() {
 		if n, err := io.CopyN(io.Discard, response.Body, int64(len(largeBody))); err != nil {
-			c.t.Errorf("after a pause of %v, a download got %d bytes and %v, want %d bytes", stalledTime, n, err, len(largeBody))
+			c.t.Errorf("resuming a download after %v: got %d bytes and error %v, want %d bytes", stalledTime, n, err, len(largeBody))
 		}
 	}
 }

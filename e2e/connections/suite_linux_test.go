@@ -20,9 +20,9 @@ import (
 )
 
 var (
-	only   = flag.String("scenes", "", "play the scenes whose connections/SCENE/CLIENT matches this regular expression")
-	seed   = flag.Uint64("seed", 0, "seed that draws the scenes of the long test, and those of a hung API; 0 picks one")
-	source = flag.String("clients", "../..", "checkout whose clients play the scenes")
+	only   = flag.String("scenarios", "", "run the scenarios whose connections/SCENARIO/CLIENT name matches this regular expression")
+	seed   = flag.Uint64("seed", 0, "seed for choosing the long test's scenarios and the hung API scenarios; 0 picks one")
+	source = flag.String("clients", "../..", "checkout that provides the clients under test")
 )
 
 const (
@@ -77,7 +77,7 @@ func runMatching(t *testing.T, pattern string, hung []hungScenario) (ran int) {
 	for _, s := range scenarios {
 		for i, client := range clientNames {
 			name := s.name + "/" + client
-			if !selected.MatchString("connections/"+name) || !programs()[i].plays(s) {
+			if !selected.MatchString("connections/"+name) || !programs()[i].takesPartIn(s) {
 				continue
 			}
 

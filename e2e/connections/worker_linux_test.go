@@ -92,8 +92,7 @@ func build(t *testing.T, root string, args ...string) string {
 	return path
 }
 
-// plays reports whether the program takes part in the scenario.
-func (p program) plays(s scenario) bool {
+func (p program) takesPartIn(s scenario) bool {
 	return s.except&p.client == 0 && (p.followsProxy || !s.viaProxy)
 }
 

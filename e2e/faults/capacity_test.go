@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-var floodSize = flag.Int("flood", 100_000, "number of requests in the fault redis-small/flood")
+var floodSize = flag.Int("flood", 100_000, "number of requests in the redis-small/flood fault")
 
 // startSmallRedis imitates a provider's smallest Redis plan, which hides its memory limit and evicts leases when it's exceeded.
 func startSmallRedis(t *testing.T, d *deployment) {

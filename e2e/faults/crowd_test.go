@@ -40,7 +40,7 @@ var crowd = fault{name: "crowd", floods: true, final: true, inject: func(r *roun
 func (r *round) keepRenewing(c client, isOver *atomic.Bool) {
 	for ; !isOver.Load(); pause() {
 		if got := c.send(history.Renew, r.anyGateway()); got.Outcome != history.OK {
-			r.t.Errorf("a bystander's renewal ended with %q after %v, want %q", got.Outcome, got.Received-got.Sent, history.OK)
+			r.t.Errorf("renewing an uncontended lock: got %q after %v, want %q", got.Outcome, got.Received-got.Sent, history.OK)
 			return
 		}
 	}
@@ -54,7 +54,7 @@ func (r *round) waitInCrowd(c client, failed *atomic.Int64) {
 		response, body, err := c.exchange(op, r.gateways[r.anyGateway()].address)
 		isRefused := err == nil && response.StatusCode == http.StatusConflict
 		if !isRefused && failed.Add(1) == 1 {
-			r.t.Errorf("a waiter's %s got %s %v after %v, want 409", op, body, err, time.Since(sent))
+			r.t.Errorf("%s from a waiter: got body %s and error %v after %v, want status 409", op, body, err, time.Since(sent))
 		}
 	}
 }

@@ -30,7 +30,7 @@ var (
 	otherProject = uuid.MustParse("00000000-0000-4000-8000-000000000001")
 )
 
-var beside = flag.String("beside", "", "absolute path of another version, which one of the gateways runs")
+var beside = flag.String("beside", "", "absolute path of a gateway binary of another version, to run as one of the gateways")
 
 // deployment is a running setup.
 type deployment struct {

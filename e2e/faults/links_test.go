@@ -113,7 +113,7 @@ func slowDown(r *round) {
 
 func (r *round) setRandomLatency(shortest, longest time.Duration) {
 	roundTrip := shortest + time.Duration(r.random.Int64N(int64(longest-shortest)))
-	r.t.Logf("a round trip takes %v", roundTrip.Round(time.Millisecond))
+	r.t.Logf("round-trip time set to %v", roundTrip.Round(time.Millisecond))
 	for _, l := range r.links {
 		l.SetRoundTrip(roundTrip)
 	}
@@ -124,7 +124,7 @@ func (r *round) setRandomLatency(shortest, longest time.Duration) {
 func (r *round) checkRecovery(inject func(*round)) {
 	defer r.http.CloseIdleConnections()
 	if !r.grantsWithin(time.Minute) {
-		r.t.Fatal("before the fault, a gateway grants no locks")
+		r.t.Fatal("before the fault: not every gateway granted locks in time")
 	}
 
 	var healed atomic.Pointer[time.Time]

@@ -53,7 +53,7 @@ func encodeHash(key string) string {
 	return encodings[rand.IntN(len(encodings))]
 }
 
-// adoption returns the call that adopts a key with no expiry.
+// adoption returns the call that adopts a key, requesting the longest possible lifetime.
 func adoption(project uuid.UUID, key string) call {
 	body := fmt.Sprintf(`{"sha256": %q, "permissions": ["locks.manage"], "expires_at": null}`, encodeHash(key))
 	return call{method: http.MethodPost, path: projectPath(project) + "/keys", body: body}
@@ -180,7 +180,8 @@ func (r *registryRound) replayAll() {
 	}
 }
 
-// pileUpKeys revokes more adopted keys in one project than the number of revoked issued keys that gateways remember.
+// pileUpKeys adopts and revokes enough keys in one project to exceed the limit on how many revoked issued keys a gateway
+// remembers.
 func pileUpKeys(r *registryRound) (repair func()) {
 	project := uuid.New()
 	r.manageUntilDecided(0, register(project))

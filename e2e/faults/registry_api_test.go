@@ -64,7 +64,7 @@ func (s *secrets) leaks() (found []string) {
 	for _, place := range slices.Sorted(maps.Keys(s.shown)) {
 		isShown := func(form string) bool { return bytes.Contains(s.shown[place], []byte(form)) }
 		if i := slices.IndexFunc(forms, isShown); i >= 0 {
-			found = append(found, fmt.Sprintf("%s has the secret %s", place, forms[i]))
+			found = append(found, fmt.Sprintf("%s contains the secret %s", place, forms[i]))
 		}
 	}
 	return found
@@ -117,7 +117,7 @@ func (r *registryRound) useAPI(h keyHolder, gateway int) (isServed bool) {
 	sent := r.now()
 	status, project := r.callAPI(gateway, h.key)
 	if status == http.StatusOK && project != h.project.String() {
-		r.t.Errorf("at %v, request from project %s: the API saw project %q (empty without the secret), want the same", sent, h.project, project)
+		r.t.Errorf("API call at %v: the API saw project %q, want %s (an empty project may mean that the upstream secret was missing)", sent, project, h.project)
 	}
 
 	if status == http.StatusOK || status == http.StatusUnauthorized {

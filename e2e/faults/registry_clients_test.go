@@ -32,7 +32,7 @@ type registryRound struct {
 	adopts     bool // true if some customers bring their own keys and call an API
 	secrets    *secrets
 	injected   time.Duration         // when the fault's inject function returned
-	staleSince map[int]time.Duration // the time from which each gateway may be missing changes
+	staleSince map[int]time.Duration // for each gateway that may be missing changes, the time from which it may miss them
 
 	atFirstGateway atomic.Bool // the manager calls only gateway 0, so the others must discover changes on their own
 	managing       sync.Mutex  // held during each step of the manager
@@ -180,7 +180,7 @@ func (r *registryRound) addFirstCustomers() {
 	r.secrets.add(signed.key)
 	poll(r.t, "a signed key holds a lock", func() bool { return r.takeLock(signed, 0) })
 
-	poll(r.t, "there are customers and holders", func() bool {
+	poll(r.t, "the first customers and lock holders are set up", func() bool {
 		for len(r.waiting) < waitingCustomers {
 			if !r.addCustomer(0) {
 				return false
@@ -327,7 +327,7 @@ func (r *registryRound) stopManager() { r.betweenCalls(func() { r.managerStopped
 // untilEnded waits until the manager has disabled the given number of additional customers.
 func (r *registryRound) untilEnded(more int) {
 	want := len(r.endedSoFar()) + more
-	poll(r.t, "the manager ends further keys", func() bool { return len(r.endedSoFar()) >= want })
+	poll(r.t, "the manager disables more keys", func() bool { return len(r.endedSoFar()) >= want })
 }
 
 func (r *registryRound) endedSoFar() []customer {
@@ -422,7 +422,7 @@ func (r *registryRound) isAboutKilled(n health.Notice) bool {
 // untilAllRefused waits until every gateway refuses all keys disabled so far.
 func (r *registryRound) untilAllRefused() {
 	for i := range r.gateways {
-		poll(r.t, "all ended keys are refused", func() bool { return !r.probe(i, r.endedSoFar()) })
+		poll(r.t, "all disabled keys are refused", func() bool { return !r.probe(i, r.endedSoFar()) })
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 )
 
 var (
-	relayTo        = flag.String("relay-to", "", "internal: the server that TestRelayProcess leads to")
-	relayRoundTrip = flag.Duration("relay-round-trip", 0, "internal: the time that TestRelayProcess adds to a round trip")
+	relayTo        = flag.String("relay-to", "", "internal: the server that TestRelayProcess forwards to")
+	relayRoundTrip = flag.Duration("relay-round-trip", 0, "internal: the latency that TestRelayProcess adds to a round trip")
 )
 
 // distant returns the address of a relay that adds latency to every round trip to server. The relay runs in its own

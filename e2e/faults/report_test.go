@@ -27,8 +27,8 @@ type counts struct {
 }
 
 func (c counts) String() string {
-	return fmt.Sprintf("%d requests (%d unknown), %d leases, %d ended waits, %d violations, %d second owners (%d more excused), "+
-		"%d locks too complex to check, granting after %.1f s",
+	return fmt.Sprintf("%d requests (%d unknown), %d leases, %d canceled waits, %d violations, %d second owners (%d more excused), "+
+		"%d locks too complex to check, granting resumed after %.1f s",
 		c.requests, c.unknown, c.leases, c.endedWaits, c.violations, c.secondOwners, c.excusedOwners, c.unchecked, c.slowest.Seconds())
 }
 

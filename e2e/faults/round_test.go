@@ -62,9 +62,9 @@ func runRound(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
 		d.redis.untilReplicated()
 	}
 	if !r.grantsWithin(time.Minute) {
-		t.Fatal("before the fault, a gateway grants no locks")
+		t.Fatal("before the fault: not every gateway granted locks in time")
 	}
-	testkit.Eventually(t, "there are holders", func() bool { return r.addHolders() > 0 })
+	testkit.Eventually(t, "at least one holder has a lock", func() bool { return r.addHolders() > 0 })
 	granting := false
 	r.underLoad(func() {
 		defer r.statusChecker.watch(r.resting.Load)()

@@ -198,7 +198,7 @@ func editPolicy(r *apiRound) (repair func()) {
 	edited := r.policy
 	for range 1 + r.random.IntN(2) {
 		e := edits[r.random.IntN(len(edits))]
-		r.t.Logf("in the policy, %s becomes %q", e.pattern, e.replacement)
+		r.t.Logf("editing the policy: replacing %s with %q", e.pattern, e.replacement)
 		edited = regexp.MustCompile(e.pattern).ReplaceAllString(edited, e.replacement)
 	}
 
@@ -222,7 +222,7 @@ func editSettings(r *apiRound) (repair func()) {
 		{"GATEWAY_UPSTREAM_TIMEOUT", "20s"},
 	}
 	e := edits[r.random.IntN(len(edits))]
-	r.t.Logf("%s becomes %s", e[0], e[1])
+	r.t.Logf("setting %s to %s", e[0], e[1])
 
 	before := maps.Clone(r.settings)
 	r.settings[e[0]] = e[1]

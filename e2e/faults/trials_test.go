@@ -14,7 +14,7 @@ import (
 // checker would blame the fault.
 const trialsPerProcessor = 3
 
-// Each running trial takes one slot. All setups share the slots.
+// Each running trial takes one slot, or all of them if it runs alone. All setups share the slots.
 var (
 	trialSlotCount = int64(trialsPerProcessor * runtime.GOMAXPROCS(0))
 	trialSlots     = semaphore.NewWeighted(trialSlotCount)
