@@ -13,11 +13,11 @@ func TestAdmin_AcceptsOnlyKnownHosts(t *testing.T) {
 		"localhost:9090":        true,
 		"127.0.0.1:9090":        true,
 		"[::1]:9090":            true,
-		"10.0.0.7:9090":         true, // as a probe of Kubernetes sends it
+		"10.0.0.7:9090":         true, // as sent by a Kubernetes probe
 		"[::ffff:10.0.0.7]":     true,
 		"Gateway.Internal:9090": true,
 		"203.0.113.5":           true,
-		"":                      true, // no browser does that
+		"":                      true, // browsers never omit the host
 		"10.1.2.3:32768":        true,
 		"attacker.example:9090": false,
 		"localhost.example":     false,
@@ -29,7 +29,7 @@ func TestAdmin_AcceptsOnlyKnownHosts(t *testing.T) {
 			response := httptest.NewRecorder()
 			g.Admin().ServeHTTP(response, request)
 			if refused := response.Code == http.StatusForbidden; refused == want {
-				t.Errorf("%s for host %q: status %d", path, host, response.Code)
+				t.Errorf("GET %s with host %q: got status %d, want the host accepted: %t", path, host, response.Code, want)
 			} else if refused && !strings.Contains(response.Body.String(), "GATEWAY_ADMIN_HOSTS") {
 				t.Errorf("the error doesn't name the setting: %s", response.Body)
 			}
@@ -45,7 +45,7 @@ func TestAdmin_RefusesCrossOriginWrites(t *testing.T) {
 		response := httptest.NewRecorder()
 		g.Admin().ServeHTTP(response, request)
 		if response.Code != want {
-			t.Errorf("from %s: status %d, want %d", origin, response.Code, want)
+			t.Errorf("POST from origin %s: got status %d, want %d", origin, response.Code, want)
 		}
 	}
 }

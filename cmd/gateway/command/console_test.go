@@ -16,7 +16,7 @@ import (
 func TestConsole_FreesExactlyOneLease(t *testing.T) {
 	project, secret := uuid.New(), strings.Repeat("k", auth.MinSecretBytes)
 	g := startGateway(t, map[string]string{
-		"GATEWAY_POLICY_FILE": writePolicy(t, "default: {locks_per_minute: 1, holder_reserve: 0}"), // used up by acquiring
+		"GATEWAY_POLICY_FILE": writePolicy(t, "default: {locks_per_minute: 1, holder_reserve: 0}"), // the acquire uses up this limit
 	})
 	mint := func(kind auth.Kind, project uuid.UUID) string {
 		key, err := auth.Mint([]byte(secret), auth.Grant{Kind: kind, Project: project, KeyID: "operator", IssuedAt: time.Now()})
@@ -29,7 +29,7 @@ func TestConsole_FreesExactlyOneLease(t *testing.T) {
 	response, body := g.send("POST /locks/a:b/lease HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\nX-Volcano-Lock-Token: %s\r\nContent-Length: 20\r\n\r\n"+
 		`{"ttl_seconds":3600}`, key, uuid.NewString())
 	if response.StatusCode != http.StatusCreated {
-		t.Fatalf("acquire: %d %s", response.StatusCode, body)
+		t.Fatalf("acquire: got %d %s, want 201", response.StatusCode, body)
 	}
 	token := strings.Trim(response.Header.Get("ETag"), `"`)
 
@@ -54,14 +54,14 @@ func TestConsole_FreesExactlyOneLease(t *testing.T) {
 		response := httptest.NewRecorder()
 		g.Admin().ServeHTTP(response, request)
 		if response.Code != c.status || !strings.Contains(response.Body.String(), c.text) {
-			t.Errorf("%s: status %d, want %d and %q:\n%s", c.name, response.Code, c.status, c.text, response.Body)
+			t.Errorf("freeing the lock (%s): got status %d, want %d and %q:\n%s", c.name, response.Code, c.status, c.text, response.Body)
 		}
 	}
 	g.shutDown()
 	audit := g.audit.String()
 	for _, part := range []string{`"operation":"force_release"`, `"key_id":"operator"`, `"status":204`, `"client":"10.0.0.7"`} {
 		if !strings.Contains(audit, part) {
-			t.Errorf("the audit log doesn't have %s:\n%s", part, audit)
+			t.Errorf("the audit log doesn't contain %s:\n%s", part, audit)
 		}
 	}
 }

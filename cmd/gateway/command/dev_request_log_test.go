@@ -17,7 +17,7 @@ func TestRequestLog_ShowsEachRequestInOneLine(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := client.Acquire(t.Context(), "demo", locks.Holder("cron-3"), locks.Wait(0)); err == nil {
-		t.Fatal("two holders")
+		t.Fatal("acquiring a held lock succeeded, want an error")
 	}
 	_, _ = client.Get(t.Context(), "demo")
 	_ = lease.Release(t.Context())
@@ -39,7 +39,7 @@ func TestRequestLog_ShowsEachRequestInOneLine(t *testing.T) {
 12:00:09  read     demo            401  127.0.0.1  refused: the credential isn't a known key, and is neither a JSON Web Token nor a platform token
 `
 	if got != want {
-		t.Errorf("got\n%s, want\n%s", got, want)
+		t.Errorf("request log: got\n%s, want\n%s", got, want)
 	}
 }
 
@@ -52,6 +52,6 @@ func TestRequestLog_ColorsAndEscapes(t *testing.T) {
 	}
 	want := "  renew  a?[2J  \x1b[31m503\x1b[0m  ::1  failed: the store was unavailable or full\n"
 	if !bytes.Contains(out.Bytes(), []byte(want)) || !bytes.Contains(out.Bytes(), []byte("\x1b[0m  51 more requests\n")) {
-		t.Errorf("got %q, want %q", out.String(), want)
+		t.Errorf("colored request log: got %q, want %q and the summary line", out.String(), want)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestDevEnv_SpeaksPowerShellOnWindows(t *testing.T) {
+func TestDevEnv_WritesPowerShellScriptOnWindows(t *testing.T) {
 	data := t.TempDir()
 	usage, err := devEnv{key: "sk-1", programFolder: `C:\O'Neil’s $bin`}.write(data, "windows")
 	if want := "'" + filepath.Join(data, "env.ps1") + "' | Invoke-Expression"; err != nil || !strings.Contains(usage, want) {

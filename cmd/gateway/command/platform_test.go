@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// platform is a gateway that was set up with the manual's recipe for a platform's own tokens.
+// platform is a gateway configured from the "Your own platform" recipe in docs/issuers.md.
 type platform struct {
 	*testGateway
 	recipe     string
@@ -55,7 +55,7 @@ func startPlatform(t *testing.T) *platform {
 	return p
 }
 
-// sign returns a token with these JSON fields, and those that the recipe asks of every token.
+// sign returns a token with the given JSON fields plus the claims that the recipe requires in every token.
 func (p *platform) sign(fields string) string {
 	p.t.Helper()
 	claims := jwt.MapClaims{
@@ -68,7 +68,7 @@ func (p *platform) sign(fields string) string {
 	return signEdDSA(p.t, p.signingKey, "key", claims)
 }
 
-func TestPlatform_TokensGetWhatTheManualSays(t *testing.T) {
+func TestPlatform_TokenAccessMatchesTheManual(t *testing.T) {
 	p := startPlatform(t)
 	var table [][]string
 	for _, row := range regexp.MustCompile(`(?m)^\| (\w.*) \|$`).FindAllStringSubmatch(p.recipe, -1) {

@@ -31,49 +31,50 @@ func resolve(t *testing.T, root, node schemaNode) schemaNode {
 	return node
 }
 
-// parserFields returns the fields that the parser knows at the %s of a policy. It lists them when it finds an unknown one.
-func parserFields(t *testing.T, place string) []string {
+// parserFields returns the fields that the parser accepts at the %s in a policy template. It reads them from the parser's
+// error for an unknown field.
+func parserFields(t *testing.T, template string) []string {
 	t.Helper()
-	_, err := policy.Parse("policy.yaml", fmt.Appendf(nil, place, "{zzzzzz: 1}"))
+	_, err := policy.Parse("policy.yaml", fmt.Appendf(nil, template, "{zzzzzz: 1}"))
 	list := regexp.MustCompile(`(?m)zzzzzz: unknown field.* here you can use (.+)$`).FindStringSubmatch(fmt.Sprint(err))
 	if list == nil {
-		t.Fatalf("policy.schema.json has fields at %s, but the parser lists none: %v", place, err)
+		t.Fatalf("policy.schema.json has fields at %s, but the parser lists none: %v", template, err)
 	}
 	return regexp.MustCompile(`, | or `).Split(list[1], -1)
 }
 
-func TestPolicySchema_DescribesEveryFieldOfTheParser(t *testing.T) {
+func TestPolicySchema_DescribesEveryParserField(t *testing.T) {
 	var root schemaNode
 	if err := json.Unmarshal([]byte(schema), &root); err != nil {
 		t.Fatal(err)
 	}
 
-	// visit checks a node and all below it. Its place is a policy with a %s for the node's value.
-	var visit func(value any, place string)
-	visit = func(value any, place string) {
+	// visit checks a node and its descendants. The template is a policy with %s in place of the node's value.
+	var visit func(value any, template string)
+	visit = func(value any, template string) {
 		node, _ := value.(schemaNode)
 		node = resolve(t, root, node)
 		if fields, has := node["properties"].(schemaNode); has {
-			if got, want := slices.Sorted(maps.Keys(fields)), parserFields(t, place); !slices.Equal(got, want) {
-				t.Errorf("correct policy.schema.json: at %s,\nit has the fields %q,\nand the parser has %q", place, got, want)
+			if got, want := slices.Sorted(maps.Keys(fields)), parserFields(t, template); !slices.Equal(got, want) {
+				t.Errorf("update policy.schema.json: at %s,\nit has the fields %q,\nand the parser has %q", template, got, want)
 			}
 			for name, field := range fields {
 				if child, _ := field.(schemaNode); resolve(t, root, child)["description"] == nil {
-					t.Errorf("policy.schema.json: %s at %s has no description", name, place)
+					t.Errorf("policy.schema.json: %s at %s has no description", name, template)
 				}
-				visit(field, fmt.Sprintf(place, "{"+name+": %s}"))
+				visit(field, fmt.Sprintf(template, "{"+name+": %s}"))
 			}
 		}
 
 		for keyword, around := range map[string]string{"additionalProperties": "{/key: %s}", "items": "[%s]"} {
 			if child, has := node[keyword].(schemaNode); has {
-				visit(child, fmt.Sprintf(place, around))
+				visit(child, fmt.Sprintf(template, around))
 			}
 		}
 		for _, keyword := range []string{"allOf", "anyOf"} {
 			choices, _ := node[keyword].([]any)
 			for _, choice := range choices {
-				visit(choice, place)
+				visit(choice, template)
 			}
 		}
 	}

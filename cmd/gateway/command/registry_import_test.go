@@ -16,8 +16,8 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// A gateway treats the projects as before, when they have been imported and taken out of the file.
-func TestRegistryImport_ReplacesTheEntries(t *testing.T) {
+// Once projects are imported and removed from the policy file, the gateway treats them as it did before.
+func TestRegistryImport_ReplacesPolicyFileEntries(t *testing.T) {
 	manager, staff, acme, frozen := uuid.New(), uuid.New(), uuid.New(), uuid.New()
 	pasted := issuedkey.New(issuedkey.ServicePrefix)
 	remaining := fmt.Sprintf(`
@@ -39,7 +39,7 @@ projects:
 		got, ok := runRegistryCommand(t, environ, "import", whole)
 		for _, words := range want {
 			if !ok || !strings.Contains(got, words) || strings.Contains(got, pasted) {
-				t.Errorf("got %q and success=%t, want %q and no key", got, ok, words)
+				t.Errorf("registry import: got %q and success=%t, want %q and no key", got, ok, words)
 			}
 		}
 	}
@@ -59,12 +59,12 @@ projects:
 		key, _ := auth.Mint([]byte(strings.Repeat("k", auth.MinSecretBytes)), grant) // an error would show as 401
 		r, body := g.send("GET /locks/report HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\n\r\n", key)
 		if limit := r.Header.Get("X-RateLimit-Limit"); r.StatusCode != c.status || limit != c.limit {
-			t.Errorf("%+v: got %d %s with the limit %q", c, r.StatusCode, body, limit)
+			t.Errorf("key %s of project %s: got %d %s with limit %q, want %d with limit %q", c.keyID, c.project, r.StatusCode, body, limit, c.status, c.limit)
 		}
 	}
 }
 
-func TestRegistryImport_SaysWhatIsWrong(t *testing.T) {
+func TestRegistryImport_ExplainsFailures(t *testing.T) {
 	url := "bolt://" + t.TempDir() + "/registry.db"
 	complete := map[string]string{"GATEWAY_REGISTRY": url, "GATEWAY_REGISTRY_MANAGERS": uuid.NewString()}
 	valid := fmt.Sprintf("projects:\n  %s: {name: acme}\n", uuid.New())
@@ -85,7 +85,7 @@ func TestRegistryImport_SaysWhatIsWrong(t *testing.T) {
 	withStorage(t, url, func(s changes.Storage) {
 		wantFailure("", valid, "stop that process")
 		if found, err := hasChangesFrom(t.Context(), s, 1); found || err != nil {
-			t.Errorf("the failed imports have left changes: %t, %v", found, err)
+			t.Errorf("after the failed imports: found changes: %t, error: %v; want neither", found, err)
 		}
 	})
 }

@@ -40,14 +40,14 @@ func TestRoutes(t *testing.T) {
 			switch {
 			case want == forward && g == with:
 				if response.StatusCode != http.StatusOK || len(forwarded) == 0 || <-forwarded != request {
-					t.Errorf("%s: status %d, not forwarded: %s", request, response.StatusCode, body)
+					t.Errorf("%s: got status %d, want 200 from the upstream for the unchanged request: %s", request, response.StatusCode, body)
 				}
 			case want == forward:
 				if response.StatusCode != http.StatusNotFound || !strings.Contains(body, `"not_found"`) {
-					t.Errorf("%s without an upstream: status %d, %s", request, response.StatusCode, body)
+					t.Errorf("%s without an upstream: got %d %s, want 404 not_found", request, response.StatusCode, body)
 				}
 			case response.StatusCode != want || len(forwarded) > 0:
-				t.Errorf("%s: status %d, want %d, forwarded %d times", request, response.StatusCode, want, len(forwarded))
+				t.Errorf("%s: got status %d and %d forwarded requests, want %d and none", request, response.StatusCode, len(forwarded), want)
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func TestAudit_ClientBehindTrustedProxy(t *testing.T) {
 		g.shutDown()
 		var line struct{ Client string }
 		if err := json.Unmarshal(g.audit.Bytes(), &line); err != nil || line.Client != want {
-			t.Errorf("trusting %q: %s", trusted, g.audit)
+			t.Errorf("with trusted proxies %q: got audit line %s, want client %s", trusted, g.audit, want)
 		}
 	}
 }
@@ -79,20 +79,20 @@ func TestShutdown_ClosesWebSocketsAndFinishesRequests(t *testing.T) {
 	t.Cleanup(upstream.Close)
 	g := startGateway(t, map[string]string{"GATEWAY_UPSTREAM": upstream.URL})
 	conn := g.connect()
-	defer conn.Close() //nolint:errcheck // read to its end
+	defer conn.Close() //nolint:errcheck // already read to EOF
 	_, _ = io.WriteString(conn, "GET / HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
 	webSocket := bufio.NewReader(conn)
 	if line, err := webSocket.ReadString('\n'); err != nil || !strings.Contains(line, "101") {
-		t.Fatalf("got %q, %v", line, err)
+		t.Fatalf("WebSocket upgrade: got %q, %v; want status 101", line, err)
 	}
 	request := g.connect()
-	defer request.Close() //nolint:errcheck // has responded
+	defer request.Close() //nolint:errcheck // the response has been read
 	_, _ = io.WriteString(request, "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
 	<-started
 
 	g.stop()
 	if _, err := io.Copy(io.Discard, webSocket); err != nil {
-		t.Errorf("the WebSocket: %v", err)
+		t.Errorf("reading the WebSocket during shutdown: got %v, want a clean close", err)
 	}
 	close(finish)
 	response, err := http.ReadResponse(bufio.NewReader(request), nil)
@@ -100,17 +100,17 @@ func TestShutdown_ClosesWebSocketsAndFinishesRequests(t *testing.T) {
 		t.Fatal(err)
 	}
 	if body, err := io.ReadAll(response.Body); err != nil || string(body) != "finished" {
-		t.Errorf("the request: %q, %v", body, err)
+		t.Errorf("in-flight request during shutdown: got %q, %v; want the full response", body, err)
 	}
 }
 
 // The public listener must not reset the connection of a client that is still sending.
-func TestListener_ClientsGetEarlyResponses(t *testing.T) {
+func TestListener_DeliversResponseToClientStillSendingBody(t *testing.T) {
 	g := startGateway(t, nil)
 	body := strings.Repeat("x", 8<<20)
 	for range 5 {
 		if response, _ := g.send("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s", len(body), body); response.StatusCode != http.StatusNotFound {
-			t.Errorf("status %d", response.StatusCode)
+			t.Errorf("PUT with a large body: got status %d, want 404", response.StatusCode)
 		}
 	}
 }
@@ -118,14 +118,14 @@ func TestListener_ClientsGetEarlyResponses(t *testing.T) {
 func TestServe_WritesAuditLinesAfterListenerFails(t *testing.T) {
 	g := startGateway(t, nil)
 	g.send("GET /locks/a HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\n\r\n", g.key)
-	if err := g.public.Close(); err != nil { // the socket, which the gateway doesn't expect
+	if err := g.public.Close(); err != nil { // close the socket behind the gateway's back
 		t.Fatal(err)
 	}
 	if err := <-g.ended; err == nil || !strings.Contains(err.Error(), "a listener failed") {
-		t.Errorf("the gateway ended with %v", err)
+		t.Errorf("after closing the listener: the gateway exited with %v, want a listener failure", err)
 	}
 	close(g.ended)
 	if !strings.HasSuffix(g.audit.String(), "}\n") {
-		t.Errorf("the audit log has %q", g.audit)
+		t.Errorf("audit log: got %q, want a complete line", g.audit)
 	}
 }

@@ -14,12 +14,12 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// writeFiles writes a text for each setting to a file in folder, and returns the settings.
-func writeFiles(t *testing.T, folder string, texts map[string]string) map[string]string {
+// writeFiles writes each setting's text to its own file in dir, and returns a map from setting to file path.
+func writeFiles(t *testing.T, dir string, texts map[string]string) map[string]string {
 	t.Helper()
 	environ := map[string]string{}
 	for setting, text := range texts {
-		environ[setting] = filepath.Join(folder, setting)
+		environ[setting] = filepath.Join(dir, setting)
 		if err := os.WriteFile(environ[setting], []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -31,13 +31,13 @@ func tlsFiles(pair certtest.Pair) map[string]string {
 	return map[string]string{"GATEWAY_TLS_CERT": pair.Cert, "GATEWAY_TLS_KEY": pair.Key}
 }
 
-func TestStatus_ReportsFilesUntilTheyAreRight(t *testing.T) {
+func TestStatus_ReportsInvalidFilesUntilFixed(t *testing.T) {
 	t.Parallel()
-	folder := t.TempDir()
+	dir := t.TempDir()
 	good := tlsFiles(certtest.New(t, time.Now().Add(-time.Hour)))
 	good["GATEWAY_JWT_SECRET_FILE"] = strings.Repeat("k", 32)
 	good["GATEWAY_ADMIN_PASSWORD_FILE"] = strings.Repeat("p", 32)
-	environ := writeFiles(t, folder, good)
+	environ := writeFiles(t, dir, good)
 	environ["GATEWAY_JWT_SECRET"] = ""
 	g := startGateway(t, environ)
 
@@ -47,23 +47,23 @@ func TestStatus_ReportsFilesUntilTheyAreRight(t *testing.T) {
 
 	broken := []string{"GATEWAY_TLS_KEY", "GATEWAY_JWT_SECRET_FILE", "GATEWAY_ADMIN_PASSWORD_FILE"}
 	for _, setting := range broken {
-		writeFiles(t, folder, map[string]string{setting: ""})
+		writeFiles(t, dir, map[string]string{setting: ""})
 	}
 	testkit.Eventually(t, "status names each refused file", func() bool {
 		got := operator.run(strings.Fields(status)...).stdout
 		return !slices.ContainsFunc(broken, func(setting string) bool { return !strings.Contains(got, setting+" was refused") })
 	})
 
-	writeFiles(t, folder, good)
-	writeFiles(t, folder, tlsFiles(certtest.Valid(t)))
-	testkit.Eventually(t, "status passes with the right files", func() bool { return operator.run(strings.Fields(status)...).err == nil })
+	writeFiles(t, dir, good)
+	writeFiles(t, dir, tlsFiles(certtest.Valid(t)))
+	testkit.Eventually(t, "status passes with valid files", func() bool { return operator.run(strings.Fields(status)...).err == nil })
 }
 
 func TestStatus_ReportsAnIssuersKeyFileAsRefused(t *testing.T) {
 	t.Parallel()
 	const keys = `{"keys":[{"kty":"OKP","crv":"Ed25519","kid":"a","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}`
-	folder := t.TempDir()
-	path := writeFiles(t, folder, map[string]string{"keys.json": keys})["keys.json"]
+	dir := t.TempDir()
+	path := writeFiles(t, dir, map[string]string{"keys.json": keys})["keys.json"]
 	policy := "issuers: {login: {audience: api, project_claim: tid, jwks_file: '" + path + "'}}"
 	g := startGateway(t, map[string]string{"GATEWAY_POLICY_FILE": writePolicy(t, policy)})
 
@@ -84,10 +84,10 @@ func TestStatus_ReportsAnIssuersKeyFileAsRefused(t *testing.T) {
 		})
 	}
 
-	writeFiles(t, folder, map[string]string{"keys.json": keys[:40]})
+	writeFiles(t, dir, map[string]string{"keys.json": keys[:40]})
 	wantCritical("with a truncated file", "[file_refused: jwks_file of issuer login]")
 
-	writeFiles(t, folder, map[string]string{"keys.json": keys})
+	writeFiles(t, dir, map[string]string{"keys.json": keys})
 	wantCritical("with the whole file", "[]")
 
 	if err := os.Remove(path); err != nil {
@@ -95,7 +95,7 @@ func TestStatus_ReportsAnIssuersKeyFileAsRefused(t *testing.T) {
 	}
 	wantCritical("without the file", "[file_refused: jwks_file of issuer login]")
 
-	// This version is accepted, so the last good one doesn't apply.
-	writeFiles(t, folder, map[string]string{"keys.json": `{"keys":[]}`})
+	// The gateway accepts an empty key set, so it doesn't fall back to the last good one.
+	writeFiles(t, dir, map[string]string{"keys.json": `{"keys":[]}`})
 	wantCritical("with all keys withdrawn", "[keys_unreadable: issuer login]")
 }

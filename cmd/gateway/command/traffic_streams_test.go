@@ -10,9 +10,9 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-// newStreamScene is a trafficScene whose history also has the end of the slow request's stream, 9 s after its arrival.
-func newStreamScene(t *testing.T) (s *trafficScene, arrival time.Time) {
-	s = newTrafficScene(t)
+// newStreamFixture returns a trafficFixture whose history also has an end event for the slow request, 9 s after it arrived.
+func newStreamFixture(t *testing.T) (s *trafficFixture, arrival time.Time) {
+	s = newTrafficFixture(t)
 	arrival = s.search.Archive.Recent()[0].Time
 	s.search.Archive.Add(audit.NewEntry(audit.Event{
 		RequestID: slowRequest, Time: arrival.Add(9 * time.Second), Operation: audit.Stream, ProjectID: historytest.Project,
@@ -22,8 +22,8 @@ func newStreamScene(t *testing.T) (s *trafficScene, arrival time.Time) {
 	return s, arrival
 }
 
-func TestTrafficCommand_AddsUpStreams(t *testing.T) {
-	s, _ := newStreamScene(t)
+func TestTrafficCommand_SummarizesStreams(t *testing.T) {
+	s, _ := newStreamFixture(t)
 	s.fleet = []fleet.Gateway{{OpenStreams: 1}, {OpenStreams: 2}, {OpenStreams: 50, Silent: true}}
 
 	s.check(t, "traffic ADMIN", true, "8 requests from", "Open streams: 3 ",
@@ -32,12 +32,12 @@ func TestTrafficCommand_AddsUpStreams(t *testing.T) {
 	s.check(t, "traffic ADMIN --csv", true, "slowest_request_id,streams,", slowRequest+",1,0,1,0,2000,9000,9000,9000,500,0,"+slowRequest)
 	s.check(t, "traffic ADMIN --json", true, `"streams":0,"ended_by_client":0,`, `"bytes_sent":null,`, `"stream_total_ms":9000,`)
 
-	s.knows = []string{"operation"} // as 0.12.0 does
+	s.knownParams = []string{"operation"} // like 0.12.0
 	s.check(t, "traffic ADMIN --path /search --csv", true, "GET /search,,1,", slowRequest+",0,0,0,0,")
 }
 
 func TestAuditCommand_DescribesTheEndOfAStream(t *testing.T) {
-	s, arrival := newStreamScene(t)
+	s, arrival := newStreamFixture(t)
 	row := arrival.UTC().Format(arrivalLayout) + " " + slowRequest + " - billing stream GET /search - - 200 " +
 		"ended by the policy after 9.0 s; first byte after 2.0 s, 500 B sent (key revoked)"
 

@@ -11,7 +11,7 @@ import (
 )
 
 func TestTrafficCommand_ShowsACustomersErrorsOnce(t *testing.T) {
-	s := newTrafficScene(t)
+	s := newTrafficFixture(t)
 	for _, e := range []audit.Event{{Path: "/gone", Status: 404}, {Path: "/slow", Status: 499, Code: "client_left", DurationMS: 3000}} {
 		e.Time = time.Now().Add(-time.Minute)
 		e.Operation = audit.Forward
@@ -25,12 +25,12 @@ func TestTrafficCommand_ShowsACustomersErrorsOnce(t *testing.T) {
 	s.check(t, "traffic ADMIN --csv", true, "GET /slow,,1,1,0,1,")
 }
 
-func TestTrafficCommand_PromisesNoErrorsIfNothingIsRecorded(t *testing.T) {
-	s := newTrafficScene(t)
+func TestTrafficCommand_OmitsMisleadingHintsIfAuditingIsOff(t *testing.T) {
+	s := newTrafficFixture(t)
 	s.search.Forwarded = configs.AuditOff
 
 	stderr := s.check(t, "traffic ADMIN --status 418", true, "Forwarded requests aren't recorded")
 	if strings.Contains(stderr, "counts of errors") || strings.Contains(stderr, "--since") {
-		t.Errorf("with the setting off, it promises errors, or earlier events:\n%s", stderr)
+		t.Errorf("with GATEWAY_AUDIT_FORWARDED=off: want no mention of error counts or --since, got\n%s", stderr)
 	}
 }

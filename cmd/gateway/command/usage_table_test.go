@@ -22,7 +22,7 @@ func TestUsageTable_DoesNotGuessTheRateLimitsPeriod(t *testing.T) {
 	wantTexts(t, out.String(), "rate limit:3, ", "caller rate limit:2", "locks_per_minute:1")
 }
 
-func TestUsageTable_NarrowTerminalKeepsIdentityAndEstimates(t *testing.T) {
+func TestUsageTable_NarrowTerminalKeepsProjectIDsAndEstimates(t *testing.T) {
 	rows := []usageapi.Row{
 		{ProjectID: uuid.New(), Estimate: true},
 		{ProjectID: uuid.New(), ProjectName: "twin"},

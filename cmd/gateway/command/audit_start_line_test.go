@@ -13,12 +13,12 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 )
 
-func TestFirstLine_IsShownButIsNoTraffic(t *testing.T) {
+func TestStrictAudit_StartLineIsShownButNotCountedAsTraffic(t *testing.T) {
 	for name, wrap := range map[string]func(string) string{
 		"plain":   func(line string) string { return line },
 		"wrapped": func(line string) string { return `{"log":` + strconv.Quote(line) + "}\n" },
 	} {
-		s := &trafficScene{file: t.TempDir() + "/audit.jsonl"}
+		s := &trafficFixture{file: t.TempDir() + "/audit.jsonl"}
 		cutOff := uuid.NewString()
 		line := func(e audit.Event) string {
 			e.Time, e.ProjectID, e.CredentialKind, e.Method = time.Now(), historytest.Project, "service_role", "POST"
@@ -41,7 +41,7 @@ func TestFirstLine_IsShownButIsNoTraffic(t *testing.T) {
 
 		write(log + wrap(string(audit.NewEntry(audit.Event{Time: time.Now(), Operation: audit.Forward, Path: "/", Status: 200}).Line)))
 		if notes := s.check(t, "traffic FILE", true, "2 requests "); strings.TrimSpace(notes) != "" {
-			t.Errorf("%s, with a stranger's success: the report says %q, want no note", name, notes)
+			t.Errorf("%s, with a successful unauthenticated request: got the note %q, want no note", name, notes)
 		}
 	}
 }
