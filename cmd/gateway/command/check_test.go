@@ -66,6 +66,6 @@ func TestCheck_ListsPublicPathsWithoutAWarning(t *testing.T) {
 	}
 
 	if got := checkTerminal(t, map[string]string{}).succeeds("check"); strings.Contains(got, "no credential") {
-		t.Errorf("a gateway without an upstream printed %q, want no list of open paths", got)
+		t.Errorf("a gateway without an upstream printed %q, want no list of public paths", got)
 	}
 }

@@ -34,7 +34,7 @@ func TestEventFiles_WarnAboutUnreadableEvents(t *testing.T) {
 	}
 }
 
-func TestEventFiles_WarnAboutDuplicateEvents(t *testing.T) {
+func TestEventFiles_WarnThatDuplicateEventsAreCounted(t *testing.T) {
 	s := newTrafficFixture(t)
 	s.writeEditedLog(t, ".1", replacing(`{"request_id"`, `{"level":"info","request_id"`))
 
