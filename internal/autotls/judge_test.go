@@ -17,7 +17,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("schedule-seed", 1, "seed of the first scene that judges the schedule")
-	scenes    = flag.Uint64("schedule-scenes", 8, "number of scenes that judge the schedule")
+	scenes    = flag.Uint64("schedule-scenarios", 8, "number of scenes that judge the schedule")
 )
 
 // TestSchedule_KeepsItsPromises draws gateways, names and faults, and judges what clients and the authority see:
