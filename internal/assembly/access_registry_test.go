@@ -22,8 +22,8 @@ type issued struct {
 	Key string `json:"key"`
 }
 
-// call sends a request with a credential of the tables. The path is sent exactly as it is.
-func (d *doors) call(t *testing.T, credential, method, path, body string) (status int, text string) {
+// call sends a request with the named credential from the tables. It doesn't normalize the path.
+func (d *accessFixture) call(t *testing.T, credential, method, path, body string) (status int, text string) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), method, d.proxy+path, strings.NewReader(body))
 	must(t, err)
@@ -39,12 +39,12 @@ func (d *doors) call(t *testing.T, credential, method, path, body string) (statu
 	return response.StatusCode, string(read)
 }
 
-// manage sends a call that has to succeed. It returns the key, if the response has one.
-func (d *doors) manage(t *testing.T, method, path, body string) (key issued) {
+// manage makes a registry call as the manager and requires it to succeed. It returns the key in the response, if any.
+func (d *accessFixture) manage(t *testing.T, method, path, body string) (key issued) {
 	t.Helper()
 	status, text := d.call(t, "manager", method, path, body)
 	if status != http.StatusOK && status != http.StatusCreated {
-		t.Fatalf("%s %s: %d %s", method, path, status, text)
+		t.Fatalf("%s %s: got %d %s, want 200 or 201", method, path, status, text)
 	}
 	must(t, json.Unmarshal([]byte(text), &key))
 	return key
@@ -53,12 +53,12 @@ func (d *doors) manage(t *testing.T, method, path, body string) (key issued) {
 func projectPath(project uuid.UUID) string { return "/registry/projects/" + project.String() }
 
 // adoption returns the body of a call that adopts a key.
-func adoption(key, members string) string {
-	return fmt.Sprintf(`{"sha256": "%x", %s}`, issuedkey.HashOf([]byte(key)), members)
+func adoption(key, fields string) string {
+	return fmt.Sprintf(`{"sha256": "%x", %s}`, issuedkey.HashOf([]byte(key)), fields)
 }
 
-// register adds a customer with issued and adopted keys, and a project that is removed again.
-func (d *doors) register(t *testing.T) (customer, removed uuid.UUID) {
+// register adds a customer with issued and adopted keys. It also adds a second project and then removes it.
+func (d *accessFixture) register(t *testing.T) (customer, removed uuid.UUID) {
 	customer = uuid.New()
 	keys := projectPath(customer) + "/keys"
 	d.manage(t, "PUT", projectPath(customer), "{}")
@@ -87,9 +87,9 @@ func (d *doors) register(t *testing.T) (customer, removed uuid.UUID) {
 	return customer, removed
 }
 
-func TestWhoGetsIn_Registry(t *testing.T) {
+func TestAccess_OnlyManagerCanCallRegistry(t *testing.T) {
 	t.Parallel()
-	d := openDoors(t)
+	d := newAccessFixture(t)
 	project := projectPath(uuid.New())
 	d.manage(t, "PUT", project, "{}")
 	key := project + "/keys/" + d.manage(t, "POST", project+"/keys", "{}").ID
@@ -128,7 +128,7 @@ func TestWhoGetsIn_Registry(t *testing.T) {
 		}
 		tryAll(credential)
 
-		// Another spelling of the path is refused, or is a request to the API.
+		// Any other spelling of the path must be refused or forwarded to the API.
 		for _, prefix := range []string{"//registry", "/Registry", "/%72egistry", "/off/../registry", "/off/%2e%2e/registry", "/locks/../registry", "/registry/."} {
 			path := strings.Replace(project, "/registry", prefix, 1) + "/keys"
 			if status, text := d.call(t, credential, "POST", path, "{}"); status < http.StatusBadRequest && text != "content" {
@@ -137,7 +137,7 @@ func TestWhoGetsIn_Registry(t *testing.T) {
 		}
 	}
 	if _, after := d.call(t, "manager", "GET", "/registry/changes", ""); after != before {
-		t.Errorf("the changes were\n%s\nand after the refused calls they are\n%s", before, after)
+		t.Errorf("refused calls altered the list of changes; before:\n%s\nafter:\n%s", before, after)
 	}
 
 	tryAll("manager")

@@ -65,7 +65,8 @@ projects:
   FULLY:     {suspended: fully}
 `
 
-// In these tables, "in" means that the request reaches the API. Each row is a credential, and each column a route.
+// These tables list the expected outcome for each credential (row) and route (column). "in" means that the request
+// reaches the API, and a number is the status of the refusal.
 const (
 	plainRequests = `
 	            off optional required service users visitors ours admin dashboard noroles noproject deny
@@ -104,13 +105,13 @@ const (
 	registered  in  in       in       403     in    403      403  403   403       403     403       403
 	removed     in  403      403      403     403   403      403  403   403       403     403       403`
 
-	// Event streams and WebSockets are like plain requests, except for this.
+	// Event streams and WebSockets have the same outcomes as plain requests, except in these rows.
 	streams = `
 	            off optional required service users visitors ours admin dashboard noroles noproject deny
 	suspended   in  403      403      403     403   403      403  403   403       403     403       403
 	partly      in  403      403      403     403   403      403  403   403       403     403       403`
 
-	// Each names the current lease of its project, if that can have one.
+	// Each request is fenced with its project's current lease, if the project can hold one.
 	fencedRequests = `
 	            off optional required service users visitors ours admin dashboard noroles noproject deny
 	none        401 401      401      401     401   401      401  401   401       401     401       403
@@ -148,7 +149,7 @@ const (
 	registered  403 403      403      403     403   403      403  403   403       403     403       403
 	removed     403 403      403      403     403   403      403  403   403       403     403       403`
 
-	// The calls of the registry. Every credential that has no row gets 403 for each of them.
+	// The columns are registry API calls. A credential without a row gets 403 for every call.
 	registryCalls = `
 	               list changes create show change issue keys expire revoke remove accept
 	manager        200  200     201    200  200    201   200  200    200    200    200
@@ -162,14 +163,14 @@ const (
 	managerExpired 401  401     401    401  401    401   401  401    401    401    401
 	managerRevoked 401  401     401    401  401    401   401  401    401    401    401`
 
-	// "cors" means that the client gets only the status and the CORS headers. These routes forward preflights whatever
-	// the credential is. To the others, and to every guard, a preflight is a plain request.
+	// "cors" means that the client gets only the status and the CORS headers. These routes forward preflights with
+	// any credential. Other routes, and all guards, treat a preflight as a plain request.
 	forwardedPreflights = `
 	            off optional required users ours dashboard
 	*           in  in       cors     cors  cors cors`
 )
 
-// parseTable returns the cells by "ROW COLUMN".
+// parseTable returns a table's cells, keyed by "ROW COLUMN".
 func parseTable(table string) map[string]string {
 	lines := strings.Split(strings.TrimSpace(table), "\n")
 	columns, cells := strings.Fields(lines[0]), map[string]string{}
@@ -182,9 +183,9 @@ func parseTable(table string) map[string]string {
 	return cells
 }
 
-func TestWhoGetsIn(t *testing.T) {
+func TestAccess_ByCredentialAndRoute(t *testing.T) {
 	t.Parallel()
-	d := openDoors(t)
+	d := newAccessFixture(t)
 	streams, fenced, preflights := parseTable(streams), parseTable(fencedRequests), parseTable(forwardedPreflights)
 	for cell, plain := range parseTable(plainRequests) {
 		name, route, _ := strings.Cut(cell, " ")
@@ -198,17 +199,17 @@ func TestWhoGetsIn(t *testing.T) {
 		}
 		streamByQuery := stream
 		if route == "optional" && plain == "401" {
-			streamByQuery = "in" // the parameter may be the API's own
+			streamByQuery = "in" // the query parameter may be meant for the API
 		}
 		events, socket := []string{"Accept", "text/event-stream"}, []string{"Connection", "Upgrade", "Upgrade", "websocket"}
-		for door, url := range d.urlsOf(route) {
+		for entryPoint, url := range d.urlsOf(route) {
 			preflight := plain
-			if forwarded, ok := preflights["* "+route]; ok && door == "proxy" {
+			if forwarded, ok := preflights["* "+route]; ok && entryPoint == "proxy" {
 				preflight = forwarded
 			}
 			check := func(kind, want, method, url string, headers ...string) {
-				if got := knock(t, method, url, headers); got != want {
-					t.Errorf("%s at /%s, %s through the %s: got %s, want %s", name, route, kind, door, got, want)
+				if got := requestOutcome(t, method, url, headers); got != want {
+					t.Errorf("%s at /%s, %s through the %s: got %s, want %s", name, route, kind, entryPoint, got, want)
 				}
 			}
 			check("plain", plain, "GET", url, bearer...)
@@ -222,8 +223,8 @@ func TestWhoGetsIn(t *testing.T) {
 	}
 }
 
-// knock sends a request, and returns the outcome as the tables have it. headers are pairs of a name and a value.
-func knock(t testing.TB, method, url string, headers []string) string {
+// requestOutcome sends a request and returns its outcome in the tables' notation. headers holds name-value pairs.
+func requestOutcome(t testing.TB, method, url string, headers []string) string {
 	request, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 	must(t, err)
 	for pair := range slices.Chunk(headers, 2) {
@@ -248,15 +249,15 @@ func knock(t testing.TB, method, url string, headers []string) string {
 	return fmt.Sprint(response.Header, string(body))
 }
 
-// doors is one gateway that forwards to an API, and guards the same routes in a host.
-type doors struct {
+// accessFixture is a gateway that both proxies to an API and guards the same routes in a host app.
+type accessFixture struct {
 	proxy, host string
 	guarded     map[string]bool
 	credentials map[string]string
-	fences      map[string]string // by the key that holds the lease
+	fences      map[string]string // fence header values, by the name of the key that holds the lease
 }
 
-func (d *doors) urlsOf(route string) map[string]string {
+func (d *accessFixture) urlsOf(route string) map[string]string {
 	urls := map[string]string{"proxy": d.proxy + "/" + route}
 	if d.guarded[route] {
 		urls["guard"] = d.host + "/" + route
@@ -264,18 +265,18 @@ func (d *doors) urlsOf(route string) map[string]string {
 	return urls
 }
 
-func (d *doors) fenceOf(credential string) string {
+func (d *accessFixture) fenceOf(credential string) string {
 	if fence, ok := d.fences[credential]; ok {
 		return fence
 	}
 	return d.fences["key"]
 }
 
-func openDoors(t *testing.T) *doors {
+func newAccessFixture(t *testing.T) *accessFixture {
 	ours, theirs, suspended := uuid.New(), uuid.New(), uuid.New()
 	partly, fully, unlisted := uuid.New(), uuid.New(), uuid.New()
 	manager := uuid.New()
-	retired := uuid.New() // a manager that is suspended
+	retired := uuid.New() // a suspended manager
 	keys, sign := startIssuer(t)
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Upgrade") != "" {
@@ -284,7 +285,7 @@ func openDoors(t *testing.T) *doors {
 		}
 		w.Header().Set("Access-Control-Allow-Origin", "*")
 		w.Header().Set("X-Secret", "header")
-		_, _ = io.WriteString(w, "content") // also after OPTIONS, like http.FileServer
+		_, _ = io.WriteString(w, "content") // even for OPTIONS, like http.FileServer
 	}))
 	t.Cleanup(api.Close)
 	text := strings.NewReplacer(
@@ -300,7 +301,7 @@ func openDoors(t *testing.T) *doors {
 	g := open(t, gateway.Config{
 		Store: newStore(t), Registry: stores.Registry, Settings: &settings, AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler),
 	})
-	d := &doors{proxy: serveWhole(t, g), guarded: map[string]bool{}, fences: map[string]string{}}
+	d := &accessFixture{proxy: serveGateway(t, g), guarded: map[string]bool{}, fences: map[string]string{}}
 
 	app := fiber.New(fiber.Config{DisableStartupMessage: true})
 	for _, route := range settings.Policy.Routes() {
@@ -364,16 +365,16 @@ func openDoors(t *testing.T) *doors {
 	for _, key := range []string{"key", "theirKey", "issued"} {
 		d.fences[key] = "job=" + acquireJob(t, d.proxy, d.credentials[key])
 	}
-	d.fences["adopted"] = d.fences["issued"] // they have one project
+	d.fences["adopted"] = d.fences["issued"] // both keys belong to the same project
 	for _, token := range []string{"issuerUser", "issuerCI", "issuerLocks", "issuerManager"} {
 		testkit.Eventually(t, "the issuer's keys are fetched", func() bool {
-			return knock(t, "GET", d.proxy+"/required", []string{"Authorization", "Bearer " + d.credentials[token]}) == "in"
+			return requestOutcome(t, "GET", d.proxy+"/required", []string{"Authorization", "Bearer " + d.credentials[token]}) == "in"
 		})
 	}
 	return d
 }
 
-// guardLike returns the guard that stands for a route, or nil if there is none.
+// guardLike returns the guard that is equivalent to a route's auth rule, or nil if there is none.
 func guardLike(g *gateway.Gateway, route policy.Route) fiber.Handler {
 	switch {
 	case route.Requirement != nil:
@@ -384,7 +385,7 @@ func guardLike(g *gateway.Gateway, route policy.Route) fiber.Handler {
 	return nil
 }
 
-// startIssuer returns the URL of a key set, and a function that signs a token of an issuer.
+// startIssuer returns the URL of a JWKS and a function that signs a token for the given issuer.
 func startIssuer(t *testing.T) (keys string, sign func(issuer string) string) {
 	public, private, _ := ed25519.GenerateKey(nil) // never fails
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -399,7 +400,7 @@ func startIssuer(t *testing.T) (keys string, sign func(issuer string) string) {
 	}
 }
 
-// acquireJob acquires the lock "job", and returns the fencing token.
+// acquireJob acquires the lock "job" and returns the fencing token.
 func acquireJob(t *testing.T, url, key string) string {
 	request, err := http.NewRequestWithContext(t.Context(), "POST", url+"/locks/job/lease", strings.NewReader(ttl))
 	must(t, err)
@@ -410,8 +411,8 @@ func acquireJob(t *testing.T, url, key string) string {
 	return strings.Trim(response.Header.Get("ETag"), `"`)
 }
 
-// serveWhole serves the whole gateway until the test ends, and returns its URL.
-func serveWhole(t testing.TB, g *gateway.Gateway) string {
+// serveGateway runs Serve until the test ends and returns the gateway's public URL.
+func serveGateway(t testing.TB, g *gateway.Gateway) string {
 	public, admin := listenTCP(t), listenTCP(t)
 	ctx, stop := context.WithCancel(context.Background())
 	served := make(chan error, 1)

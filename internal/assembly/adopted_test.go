@@ -17,16 +17,16 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// unreadable is a registry whose database is down.
-type unreadable struct{ changes.Storage }
+// unreadableRegistry is a registry whose database is down.
+type unreadableRegistry struct{ changes.Storage }
 
-func (unreadable) Read(context.Context, changes.Query, func(changes.Change) error) error {
+func (unreadableRegistry) Read(context.Context, changes.Query, func(changes.Change) error) error {
 	return errors.New("the database is down")
 }
-func (unreadable) Reconnect(changes.Connections) {}
-func (unreadable) Close() error                  { return nil }
+func (unreadableRegistry) Reconnect(changes.Connections) {}
+func (unreadableRegistry) Close() error                  { return nil }
 
-func TestAdoptedKeys_AreNotRefusedForGoodBeforeTheRegistryIsRead(t *testing.T) {
+func TestAdoptedKeys_Get503UntilRegistryIsLoaded(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "content") }))
 	t.Cleanup(api.Close)
@@ -36,9 +36,9 @@ func TestAdoptedKeys_AreNotRefusedForGoodBeforeTheRegistryIsRead(t *testing.T) {
 		"GATEWAY_REGISTRY":    "bolt://unused.db", "GATEWAY_REGISTRY_MANAGERS": uuid.NewString(),
 	})
 	must(t, err)
-	url := serveWhole(t, open(t, gateway.Config{
+	url := serveGateway(t, open(t, gateway.Config{
 		Store: newStore(t), Settings: &settings, AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler),
-		Registry: func(configs.Settings) (io.Closer, error) { return unreadable{}, nil },
+		Registry: func(configs.Settings) (io.Closer, error) { return unreadableRegistry{}, nil },
 	}))
 
 	credentials := map[string]string{"key": "a-key-that-the-customer-had", "platform": strings.Repeat("1a", 32), "short": "0123456789abcde"}
@@ -54,7 +54,7 @@ func TestAdoptedKeys_AreNotRefusedForGoodBeforeTheRegistryIsRead(t *testing.T) {
 			headers = []string{"Accept", "text/event-stream"}
 		}
 
-		if got := knock(t, "GET", url+"/"+path, headers); got != want {
+		if got := requestOutcome(t, "GET", url+"/"+path, headers); got != want {
 			t.Errorf("%s: got %s, want %s", cell, got, want)
 		}
 	}

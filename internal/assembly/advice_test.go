@@ -23,7 +23,7 @@ import (
 
 const storesAdvice = "GATEWAY_STORE and GATEWAY_AUDIT_HISTORY must say where those are now"
 
-func TestAdvice_ToUseTheSettingsStoreKeepsAHeldLock(t *testing.T) {
+func TestStoreAdvice_FollowingItKeepsHeldLock(t *testing.T) {
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
 	must(t, err)
 
@@ -51,7 +51,7 @@ func TestAdvice_ToUseTheSettingsStoreKeepsAHeldLock(t *testing.T) {
 	acquire(gateway.Config{Stores: stores.FromSettings}, inUse, http.StatusConflict)
 }
 
-func TestAdvice_ForAStoreThatTheAppDoesNotOpenNamesThePrecondition(t *testing.T) {
+func TestStoreAdvice_ErrorForUnopenedStoreStatesPrecondition(t *testing.T) {
 	for _, name := range []string{"GATEWAY_AUDIT_HISTORY", "GATEWAY_RATE_LIMIT_STORE"} {
 		settings, err := configs.Load(map[string]string{"GATEWAY_JWT_SECRET": secret, name: "redis://127.0.0.1:1"})
 		must(t, err)

@@ -21,9 +21,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-func TestAudit_KnownKeysRefusalsGetMoreLines(t *testing.T) {
+func TestAudit_LogsMoreRefusalsForKnownKeys(t *testing.T) {
 	t.Parallel()
-	const sent, flooded = 60, 50
+	const sent, throttled = 60, 50
 	past := time.Now().Add(-time.Hour)
 
 	for name, c := range map[string]struct {
@@ -38,9 +38,9 @@ func TestAudit_KnownKeysRefusalsGetMoreLines(t *testing.T) {
 		"an expired key":       {"all", "/admin", auth.Grant{ExpiresAt: past.Add(time.Minute)}, 403, sent},
 		"locks, not permitted": {"all", "/locks/a", auth.Grant{Permissions: []string{"orders"}}, 403, sent},
 		"locks, revoked":       {"all", "/locks/a", auth.Grant{KeyID: "leaked"}, 401, sent},
-		"the anon key":         {"all", "/users", auth.Grant{Kind: auth.Anon}, 403, flooded},
-		"the anon key, locks":  {"all", "/locks/a", auth.Grant{Kind: auth.Anon}, 403, flooded},
-		"only errors":          {"errors", "/users", auth.Grant{}, 403, flooded},
+		"the anon key":         {"all", "/users", auth.Grant{Kind: auth.Anon}, 403, throttled},
+		"the anon key, locks":  {"all", "/locks/a", auth.Grant{Kind: auth.Anon}, 403, throttled},
+		"only errors":          {"errors", "/users", auth.Grant{}, 403, throttled},
 	} {
 		t.Run(name, func(t *testing.T) {
 			grant := c.grant
@@ -66,13 +66,13 @@ func TestAudit_KnownKeysRefusalsGetMoreLines(t *testing.T) {
 			lines := log.Count(`"request_id"`, grant.Project.String(), fmt.Sprint(`"status":`, c.status))
 			hadTwoPeriods := time.Since(began) > 10*time.Second
 			if lines < c.lines || (lines > c.lines && !hadTwoPeriods) {
-				t.Errorf("%d of %d requests have a line with their project and %d, want %d:\n%.500s", lines, sent, c.status, c.lines, log)
+				t.Errorf("%d of %d requests were audited with their project and status %d, want %d:\n%.500s", lines, sent, c.status, c.lines, log)
 			}
 		})
 	}
 }
 
-// auditRefusals serves a gateway while send runs, and returns its audit log.
+// auditRefusals runs a gateway until send returns, then returns its audit log.
 func auditRefusals(t *testing.T, setting string, project uuid.UUID, send func(url string)) *testkit.Log {
 	const policy = "routes: {/: {auth: required}, /users: {auth: {roles: [authenticated]}}, /admin: {auth: deny}}\n" +
 		"projects: {PROJECT: {revoked_keys: [leaked]}}"

@@ -25,11 +25,11 @@ func TestGuard_AuditsErrors(t *testing.T) {
 	h.send(http.StatusTeapot, "GET /tea?sugar=2", "")
 	must(t, h.Close())
 	if h.audit.Count("") != 1 || h.audit.Count(`"operation":"forward","method":"GET","path":"/tea","status":418`) != 1 {
-		t.Errorf("audit log:\n%s", h.audit)
+		t.Errorf("want exactly one audit event, for the 418 at /tea; got:\n%s", h.audit)
 	}
 }
 
-func TestAdmin_FreesALeaseWhenEmbedded(t *testing.T) {
+func TestAdmin_ForceReleasesLeaseWhenEmbedded(t *testing.T) {
 	t.Parallel()
 	h := newHost(t, fiber.Config{})
 	h.app.Use(h.Handler())
@@ -41,7 +41,7 @@ func TestAdmin_FreesALeaseWhenEmbedded(t *testing.T) {
 	response, err := h.app.Test(request, -1)
 	must(t, err)
 	if response.StatusCode != http.StatusSeeOther {
-		t.Errorf("status %d", response.StatusCode)
+		t.Errorf("force release in the console: got status %d, want 303", response.StatusCode)
 	}
 	h.send(http.StatusCreated, "POST /locks/a/lease", ttl)
 }
@@ -66,7 +66,7 @@ func TestAdmin_AsksForThePassword(t *testing.T) {
 			admin.ServeHTTP(response, request)
 			asked := response.Code == http.StatusUnauthorized && strings.HasPrefix(response.Header().Get("WWW-Authenticate"), "Basic ")
 			if asked != (private && !right) {
-				t.Errorf("%s with %q: status %d", line, password, response.Code)
+				t.Errorf("%s with password %q: got status %d and password prompt %t, want prompt %t", line, password, response.Code, asked, private && !right)
 			}
 		}
 	}

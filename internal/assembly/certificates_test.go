@@ -14,15 +14,15 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-func TestEmbedded_WarnsAboutSettingsForHTTPS(t *testing.T) {
+func TestEmbedded_WarnsAboutHTTPSSettings(t *testing.T) {
 	pair := certtest.Valid(t)
-	folder := filepath.Join(t.TempDir(), "certificates")
+	dir := filepath.Join(t.TempDir(), "certificates")
 	for _, c := range []struct {
 		environ map[string]string
 		want    []string
 	}{
 		{
-			map[string]string{"GATEWAY_DOMAINS": "api.example.test", "GATEWAY_ACME_URL": "https://" + redistest.FreeAddr(t), "GATEWAY_ACME_DIR": folder},
+			map[string]string{"GATEWAY_DOMAINS": "api.example.test", "GATEWAY_ACME_URL": "https://" + redistest.FreeAddr(t), "GATEWAY_ACME_DIR": dir},
 			[]string{"GATEWAY_DOMAINS", "GATEWAY_ACME_URL", "GATEWAY_ACME_DIR"},
 		},
 		{
@@ -47,7 +47,7 @@ func TestEmbedded_WarnsAboutSettingsForHTTPS(t *testing.T) {
 		}
 	}
 
-	if _, err := os.Stat(folder); err == nil {
-		t.Error("a gateway that doesn't serve has created the folder for certificates")
+	if _, err := os.Stat(dir); err == nil {
+		t.Error("the gateway created the certificate directory even though Serve wasn't called")
 	}
 }

@@ -29,10 +29,10 @@ func testClose(t *testing.T, storeTimeout, wantLate time.Duration) {
 		g.onClose(frozen) // the records
 
 		if err := g.Close(); err != nil || !closedLast {
-			t.Errorf("the last part was closed: %v; error %v", closedLast, err)
+			t.Errorf("Close: got last component closed = %v and error %v, want true and no error", closedLast, err)
 		}
 		if late := time.Since(limit); late < wantLate || late > wantLate+500*time.Millisecond {
-			t.Errorf("with a store timeout of %v, Close returned %v after the limit, want about %v", storeTimeout, late, wantLate)
+			t.Errorf("with a store timeout of %v, Close returned %v after the shutdown deadline, want about %v", storeTimeout, late, wantLate)
 		}
 	})
 }

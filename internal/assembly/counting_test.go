@@ -20,11 +20,11 @@ func TestGuard_GatewaysShareWindowsAndSmallQuotas(t *testing.T) {
 	for _, rateLimitStore := range []string{"", counts.URL()} {
 		for _, limits := range []string{"requests_per_12h: 5, requests_per_minute: 1000000", "requests_per_month: 5"} {
 			project := uuid.New()
-			first := openRegional(t, project, locks.URL(), rateLimitStore, "default: {"+limits+"}")
-			second := openRegional(t, project, locks.URL(), rateLimitStore, "default: {"+limits+"}")
+			first := newRegionalApp(t, project, locks.URL(), rateLimitStore, "default: {"+limits+"}")
+			second := newRegionalApp(t, project, locks.URL(), rateLimitStore, "default: {"+limits+"}")
 			wantAdmitted(t, first.fence(), first, second)
 
-			// A reservation that the guard hadn't settled would ask for a retry in a second.
+			// If the guard had left a reservation unsettled, Retry-After would be 1.
 			response, body := first.send(0, "GET /", "")
 			wait, _ := strconv.Atoi(response.Header.Get("Retry-After"))
 			if response.StatusCode != http.StatusTooManyRequests || wait <= 1 {
@@ -40,8 +40,8 @@ func TestGuard_KeepsAPermitUntilItsHandlerReturns(t *testing.T) {
 	const policy = "default: {concurrent_requests: 1}"
 	project := uuid.New()
 	locks, counts := redistest.Start(t), redistest.Start(t)
-	first := openRegional(t, project, locks.URL(), counts.URL(), policy)
-	second := openRegional(t, project, locks.URL(), counts.URL(), policy)
+	first := newRegionalApp(t, project, locks.URL(), counts.URL(), policy)
+	second := newRegionalApp(t, project, locks.URL(), counts.URL(), policy)
 
 	first.app.Get("/busy", first.Guard(), func(c *fiber.Ctx) error {
 		second.send(http.StatusTooManyRequests, "GET /", "")

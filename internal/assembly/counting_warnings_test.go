@@ -24,7 +24,7 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-// slowTotals is a store that is too slow for totals. All other calls work.
+// slowTotals is a store whose calls that update quota totals are slow and then fail. All other calls work.
 type slowTotals struct {
 	store.Store
 	calls *atomic.Int64
@@ -40,11 +40,11 @@ func (s slowTotals) Decide(ctx context.Context, charge ratelimit.Charge, command
 	}
 
 	s.calls.Add(1)
-	time.Sleep(330 * time.Millisecond) // over a sixteenth of the timeout
+	time.Sleep(330 * time.Millisecond) // more than 1/16 of the store timeout
 	return store.Decision{}, store.ErrUnknown
 }
 
-func (r regional) untilStatusWarns(text string) {
+func (r regionalApp) awaitStatusWarning(text string) {
 	r.t.Helper()
 	testkit.Eventually(r.t, "status warns: "+text, func() bool { return strings.Contains(adminPage(r.Gateway, "/notices"), text) })
 	if notices := adminPage(r.Gateway, "/notices"); strings.Contains(notices, `"critical"`) {
@@ -52,11 +52,11 @@ func (r regional) untilStatusWarns(text string) {
 	}
 }
 
-func TestSuspension_KeepsFencesAndQuotasAndWarns(t *testing.T) {
+func TestSlowTotals_GatewayWarnsButEnforcesFencesAndQuotas(t *testing.T) {
 	t.Parallel()
 	var calls atomic.Int64
 	opener := newStore(t)
-	r := regional{&host{t: t, app: fiber.New(), project: uuid.New()}, &testkit.Log{}}
+	r := regionalApp{&host{t: t, app: fiber.New(), project: uuid.New()}, &testkit.Log{}}
 	r.Gateway = open(t, gateway.Config{
 		Settings: loadSettings(t, map[string]string{
 			"GATEWAY_POLICY_FILE": writePolicy(t, "default: {requests_per_month: 5}"), "GATEWAY_STORE_TIMEOUT": "5s",
@@ -73,17 +73,17 @@ func TestSuspension_KeepsFencesAndQuotasAndWarns(t *testing.T) {
 
 	wantAdmitted(t, r.fence(), r)
 	if calls.Load() >= 5 || r.log.Count("the store is slow") == 0 {
-		t.Errorf("the slow store has got %d calls with totals for 5 requests, want fewer, and a warning in the log:\n%s", calls.Load(), r.log)
+		t.Errorf("the slow store got %d calls with totals for 5 requests, want fewer, and a warning in the log:\n%s", calls.Load(), r.log)
 	}
-	r.untilStatusWarns("because the store is slow")
+	r.awaitStatusWarning("because the store is slow")
 }
 
-// deafToRenewals is a store that admits requests, but gets no renewal or settlement.
-type deafToRenewals struct{ store.Store }
+// failingRenewals is a store that admits requests but fails every renewal or settlement of a reservation.
+type failingRenewals struct{ store.Store }
 
-func (s deafToRenewals) Unwrap() store.Store { return s.Store }
+func (s failingRenewals) Unwrap() store.Store { return s.Store }
 
-func (s deafToRenewals) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+func (s failingRenewals) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	if charge.Totals != nil && charge.Totals.Settles {
 		return store.Decision{}, store.ErrNotApplied
 	}
@@ -99,12 +99,12 @@ func TestExpiredReservation_WarnsInStatus(t *testing.T) {
 	})
 	opener, _ := stores.FromSettings(*settings)
 
-	r := regional{&host{t: t, app: fiber.New(), project: uuid.New()}, &testkit.Log{}}
+	r := regionalApp{&host{t: t, app: fiber.New(), project: uuid.New()}, &testkit.Log{}}
 	r.Gateway = open(t, gateway.Config{
 		Settings: settings, AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler),
 		Store: func(o store.Options) (store.Store, error) {
 			s, err := opener(o)
-			return deafToRenewals{s}, err
+			return failingRenewals{s}, err
 		},
 	})
 	r.app.Get("/", r.Guard(), func(c *fiber.Ctx) error {
@@ -113,13 +113,13 @@ func TestExpiredReservation_WarnsInStatus(t *testing.T) {
 	})
 
 	r.as(auth.Grant{Kind: auth.ServiceRole}).send(http.StatusTeapot, "GET /", "")
-	r.untilStatusWarns("have expired before this gateway could renew them; check Redis")
+	r.awaitStatusWarning("have expired before this gateway could renew them; check Redis")
 }
 
-func TestFullRateLimitStore_ShowsItsUncountedCallers(t *testing.T) {
+func TestRateLimitStore_ReportsUncountedCallersWhenFull(t *testing.T) {
 	t.Parallel()
 	counts := redistest.Start(t, "--appendonly", "no")
-	r := openRegional(t, uuid.New(), redistest.Start(t).URL(), counts.URL(), "default: {caller_requests_per_10s: 1}")
+	r := newRegionalApp(t, uuid.New(), redistest.Start(t).URL(), counts.URL(), "default: {caller_requests_per_10s: 1}")
 	must(t, counts.Client(t).ConfigSet(t.Context(), "maxmemory", "1").Err())
 
 	visitor := r.as(auth.Grant{Kind: auth.Anon})
@@ -127,5 +127,5 @@ func TestFullRateLimitStore_ShowsItsUncountedCallers(t *testing.T) {
 		visitor.send(http.StatusTeapot, "GET /", "")
 	}
 	r.wantPage("/metrics", "\ngateway_forward_uncounted_total 3\n")
-	r.untilStatusWarns("limits per caller don't apply to new callers")
+	r.awaitStatusWarning("limits per caller don't apply to new callers")
 }

@@ -11,14 +11,14 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-func TestPolicy_ChangeDuringASlowStartAppliesAfterIt(t *testing.T) {
+func TestPolicy_AppliesChangeMadeDuringSlowStartup(t *testing.T) {
 	t.Parallel()
 	path := writePolicy(t, "default: {requests_per_minute: 5}")
 	log := &testkit.Log{}
 
 	slowStore := func(options store.Options) (store.Store, error) {
 		must(t, os.WriteFile(path, []byte("default: {requests_per_day: 7}"), 0o600))
-		time.Sleep(2500 * time.Millisecond) // two polls of the file, which can't be observed
+		time.Sleep(2500 * time.Millisecond) // long enough for two polls of the file, which the test can't observe
 		return newStore(t)(options)
 	}
 	open(t, gateway.Config{Store: slowStore, Secret: secret, PolicyFile: path, Logger: slog.New(slog.NewTextHandler(log, nil))})

@@ -28,7 +28,7 @@ routes:
 
 var auditAll = map[string]string{"GATEWAY_AUDIT_FORWARDED": "all"}
 
-// respondAsAsked responds with the query's status and cost headers, and echoes the request's own cost header.
+// respondAsAsked responds with the status and cost headers that the query specifies. It also echoes the request's cost header.
 func respondAsAsked(w http.ResponseWriter, r *http.Request) {
 	w.Header()["X-Credits-Used"] = slices.Concat(r.URL.Query()["cost"], r.Header.Values("X-Credits-Used"), r.Header.Values("X_credits_used"))
 	if status, err := strconv.Atoi(r.URL.Query().Get("status")); err == nil {
@@ -36,7 +36,7 @@ func respondAsAsked(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (s shop) get(target string, headers ...string) (*http.Response, string) {
+func (s proxyFixture) get(target string, headers ...string) (*http.Response, string) {
 	request, _ := http.NewRequestWithContext(s.t.Context(), http.MethodGet, s.url+target, nil) // the URL is valid
 	request.Header.Set("Authorization", "Bearer "+s.key)
 	for i := 0; i < len(headers); i += 2 {
@@ -55,8 +55,8 @@ func (s shop) get(target string, headers ...string) (*http.Response, string) {
 
 var creditsLeftInHeader = regexp.MustCompile(`"credits-\w+";r=(\d+)`)
 
-// creditsLeft returns what a customer sees on a route that costs nothing.
-func (s shop) creditsLeft() int {
+// creditsLeft returns the remaining credits, as reported in the RateLimit header of a free route.
+func (s proxyFixture) creditsLeft() int {
 	response, _ := s.get("/balance")
 	match := creditsLeftInHeader.FindStringSubmatch(response.Header.Get("RateLimit"))
 	if match == nil {
@@ -68,7 +68,7 @@ func (s shop) creditsLeft() int {
 
 func TestCredits_ResponseDecidesTheCost(t *testing.T) {
 	t.Parallel()
-	s := openShop(t, respondAsAsked, pricedRoutes+"default: {credits_per_day: 2000000000}", auditAll)
+	s := newProxyFixture(t, respondAsAsked, pricedRoutes+"default: {credits_per_day: 2000000000}", auditAll)
 
 	for _, c := range []struct {
 		target  string
@@ -111,19 +111,19 @@ func TestCredits_ResponseDecidesTheCost(t *testing.T) {
 	}
 }
 
-func TestCredits_RefuseLikeRequests(t *testing.T) {
+func TestCredits_AreEnforcedLikeRequestQuotas(t *testing.T) {
 	t.Parallel()
 	billingDay := time.Now().UTC().AddDate(0, 0, 3).Day()
 	month := usage.BillingMonth(billingDay, time.Now())
 	limits := fmt.Sprintf("projects: {PROJECT: {name: shop, requests_per_month: 5, credits_per_month: 13, billing_day: %d}}", billingDay)
-	s := openShop(t, respondAsAsked, pricedRoutes+limits, nil)
+	s := newProxyFixture(t, respondAsAsked, pricedRoutes+limits, nil)
 
 	response, _ := s.get("/scrape")
 	window := int(month.End.Sub(month.Start).Seconds())
 	for name, want := range map[string]string{
 		"RateLimit-Policy":      fmt.Sprintf(`"month";q=5;w=%d, "credits-month";q=13;w=%[1]d`, window),
 		"RateLimit":             `"month";r=4, "credits-month";r=8`,
-		"X-RateLimit-Remaining": "8", // enough for one more request, which is fewer than four
+		"X-RateLimit-Remaining": "8", // credits are the tighter limit: they cover one more request, not four
 		"X-RateLimit-Reset":     strconv.FormatInt(month.End.Unix(), 10),
 	} {
 		if got := regexp.MustCompile(`;t=\d+`).ReplaceAllString(response.Header.Get(name), ""); got != want {
@@ -147,14 +147,14 @@ func TestCredits_RefuseLikeRequests(t *testing.T) {
 		t.Errorf("usage is %s, want one refusal by credits_per_month", rows)
 	}
 
-	// The month has 4 of 5 requests too, but only one series.
+	// The project also used 4 of its 5 monthly requests, but the month has only one series, with the higher ratio.
 	const series = `gateway_project_usage_ratio{period="month",project="shop"} 0.92`
 	if metrics := s.adminGet("/metrics"); !strings.Contains(metrics.Body.String(), series) {
-		t.Errorf("the metrics lack %s: %d", series, metrics.Code)
+		t.Errorf("/metrics lacks %s (status %d)", series, metrics.Code)
 	}
 }
 
-func TestCredits_SimultaneousRequestsShareWhatIsLeft(t *testing.T) {
+func TestCredits_ConcurrentRequestsCannotOverspend(t *testing.T) {
 	t.Parallel()
 	const clients, credits = 60, 5
 	arrived := make(chan bool, clients)
@@ -164,8 +164,8 @@ func TestCredits_SimultaneousRequestsShareWhatIsLeft(t *testing.T) {
 		<-respond
 	}
 
-	// With a limit per minute, requests wait for the store between their first check and their reservation.
-	s := openShop(t, api, "routes: {/: {auth: required, cost: 2}}\n"+
+	// With a per-minute limit, requests wait for the store between their first check and their reservation.
+	s := newProxyFixture(t, api, "routes: {/: {auth: required, cost: 2}}\n"+
 		"default: {credits_per_day: 5, requests_per_minute: 100, caller_requests_per_minute: 100, used_up_status: 402}", nil)
 
 	var all sync.WaitGroup
@@ -191,8 +191,8 @@ func TestCredits_SimultaneousRequestsShareWhatIsLeft(t *testing.T) {
 	}
 }
 
-// leave sends a request, and resets the connection once the API has it.
-func (s shop) leave(request string, arrived <-chan struct{}) {
+// sendAndDisconnect sends a request and resets the connection once the API has received it.
+func (s proxyFixture) sendAndDisconnect(request string, arrived <-chan struct{}) {
 	conn, err := new(net.Dialer).DialContext(s.t.Context(), "tcp", strings.TrimPrefix(s.url, "http://"))
 	must(s.t, err)
 	line, rest, _ := strings.Cut(request, "\r\n")
@@ -204,7 +204,7 @@ func (s shop) leave(request string, arrived <-chan struct{}) {
 	must(s.t, conn.Close())
 }
 
-func TestCredits_ClientThatLeavesPaysForTheResponse(t *testing.T) {
+func TestCredits_DisconnectedClientPaysForResponse(t *testing.T) {
 	t.Parallel()
 	large := strings.Repeat("x", 1<<20)
 	for name, c := range map[string]struct {
@@ -226,7 +226,7 @@ func TestCredits_ClientThatLeavesPaysForTheResponse(t *testing.T) {
 				if r.URL.Path != "/scrape" {
 					return
 				}
-				_, _ = io.Copy(io.Discard, r.Body) // the response's cost shows whether it arrived
+				_, _ = io.Copy(io.Discard, r.Body) // the billed cost shows whether the body arrived
 				close(arrived)
 				<-respond.Done()
 				if r.URL.Query().Has("hints") {
@@ -234,11 +234,11 @@ func TestCredits_ClientThatLeavesPaysForTheResponse(t *testing.T) {
 				}
 				respondAsAsked(w, r)
 			}
-			s := openShop(t, api, pricedRoutes+"default: {credits_per_day: 100}",
+			s := newProxyFixture(t, api, pricedRoutes+"default: {credits_per_day: 100}",
 				map[string]string{"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_UPSTREAM_CAPACITY": "1"})
-			s.leave(c.request, arrived)
+			s.sendAndDisconnect(c.request, arrived)
 
-			// This request gets the only slot of the capacity once the gateway has noticed that the client has left.
+			// This request gets the upstream's only slot once the gateway notices that the client disconnected.
 			if left := s.creditsLeft(); left != 95 {
 				t.Errorf("%d credits are left while the gateway waits, want 95", left)
 			}
@@ -246,13 +246,13 @@ func TestCredits_ClientThatLeavesPaysForTheResponse(t *testing.T) {
 			mayRespond()
 			testkit.Eventually(t, "the request is audited as 499", func() bool { return s.audit.Count(`"status":499`) == 1 })
 			if left := s.creditsLeft(); left != 100-c.want {
-				t.Errorf("the request has cost %d credits, want %d", 100-left, c.want)
+				t.Errorf("the request cost %d credits, want %d", 100-left, c.want)
 			}
 		})
 	}
 }
 
-func TestCredits_OnlyAQuarterOfTheSlotsOutliveTheirClients(t *testing.T) {
+func TestCredits_AbandonedRequestsHoldAtMostAQuarterOfSlots(t *testing.T) {
 	t.Parallel()
 	for slots, share := range map[int]int{2: 1, 11: 2} {
 		t.Run(fmt.Sprint(slots), func(t *testing.T) {
@@ -269,17 +269,17 @@ func TestCredits_OnlyAQuarterOfTheSlotsOutliveTheirClients(t *testing.T) {
 				case <-t.Context().Done():
 				}
 			}
-			s := openShop(t, api, pricedRoutes+"default: {credits_per_day: 100}",
+			s := newProxyFixture(t, api, pricedRoutes+"default: {credits_per_day: 100}",
 				map[string]string{"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_UPSTREAM_MAX_CONNS": fmt.Sprint(slots)})
 
-			// The second round shows that the share is free again.
-			const further = 3
+			// The second round shows that the slots allowed for abandoned requests were released.
+			const excess = 3
 			for round := range 2 {
-				ended := round * (share + further)
-				for range share + further {
-					s.leave("GET /scrape\r\n\r\n", arrived)
+				ended := round * (share + excess)
+				for range share + excess {
+					s.sendAndDisconnect("GET /scrape\r\n\r\n", arrived)
 				}
-				testkit.Eventually(t, "the further requests are cancelled", func() bool { return s.audit.Count(`"status":499`) == ended+further })
+				testkit.Eventually(t, "the excess requests are cancelled", func() bool { return s.audit.Count(`"status":499`) == ended+excess })
 
 				for range share {
 					testkit.Eventually(t, "a request still waits for its response", func() bool {
@@ -291,17 +291,17 @@ func TestCredits_OnlyAQuarterOfTheSlotsOutliveTheirClients(t *testing.T) {
 						}
 					})
 				}
-				testkit.Eventually(t, "all requests end", func() bool { return s.audit.Count(`"status":499`) == ended+further+share })
+				testkit.Eventually(t, "all requests end", func() bool { return s.audit.Count(`"status":499`) == ended+excess+share })
 			}
 
 			if cost := 100 - s.creditsLeft(); cost != 2*share*5 {
-				t.Errorf("the requests have cost %d credits, want %d for those that waited", cost, 2*share*5)
+				t.Errorf("the requests cost %d credits, want %d for those that waited", cost, 2*share*5)
 			}
 		})
 	}
 }
 
-func TestCredits_UploadThatBreaksOffIsFree(t *testing.T) {
+func TestCredits_InterruptedUploadIsFree(t *testing.T) {
 	t.Parallel()
 	arrived := make(chan struct{})
 	api := func(_ http.ResponseWriter, r *http.Request) {
@@ -310,11 +310,11 @@ func TestCredits_UploadThatBreaksOffIsFree(t *testing.T) {
 			_, _ = io.Copy(io.Discard, r.Body) // it fails when the gateway closes the connection
 		}
 	}
-	s := openShop(t, api, pricedRoutes+"default: {credits_per_day: 100}", nil)
+	s := newProxyFixture(t, api, pricedRoutes+"default: {credits_per_day: 100}", nil)
 
-	s.leave("POST /scrape\r\nContent-Length: 1000000\r\n\r\nthe beginning", arrived)
+	s.sendAndDisconnect("POST /scrape\r\nContent-Length: 1000000\r\n\r\nthe beginning", arrived)
 	testkit.Eventually(t, "the request is audited as 400", func() bool { return s.audit.Count(`"status":400`) == 1 })
 	if left := s.creditsLeft(); left != 100 {
-		t.Errorf("the request has cost %d credits, want none", 100-left)
+		t.Errorf("the request cost %d credits, want none", 100-left)
 	}
 }

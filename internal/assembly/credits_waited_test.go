@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestCredits_RequestThatWaitedPaysWhatItWasAdmittedFor(t *testing.T) {
+func TestCredits_QueuedRequestPaysCostFromBeforeReload(t *testing.T) {
 	t.Parallel()
 	isHeld, free := make(chan struct{}), make(chan struct{})
 	api := func(w http.ResponseWriter, r *http.Request) {
@@ -25,7 +25,7 @@ func TestCredits_RequestThatWaitedPaysWhatItWasAdmittedFor(t *testing.T) {
 		}
 	}
 
-	// /balance has an upstream of its own, so that it doesn't wait for the slot.
+	// /balance has its own upstream so that it doesn't wait for the slot.
 	other := httptest.NewServer(http.HandlerFunc(serveContent))
 	t.Cleanup(other.Close)
 	const policy = `
@@ -35,7 +35,7 @@ routes:
   /scrape: {auth: required, %s}
 `
 	file := writePolicy(t, fmt.Sprintf(policy, other.URL, "cost: 5"))
-	s := openShop(t, api, "{}", map[string]string{"GATEWAY_POLICY_FILE": file, "GATEWAY_UPSTREAM_MAX_CONNS": "1"})
+	s := newProxyFixture(t, api, "{}", map[string]string{"GATEWAY_POLICY_FILE": file, "GATEWAY_UPSTREAM_MAX_CONNS": "1"})
 
 	var requests sync.WaitGroup
 	requests.Go(func() { s.get("/hold") })

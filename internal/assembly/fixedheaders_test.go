@@ -17,7 +17,7 @@ import (
 
 func TestFixedHeaders_AreAddedToTheGatewaysOwnResponses(t *testing.T) {
 	t.Parallel()
-	s := openShop(t, serveContent, "routes: {/: {auth: required}}\nresponse_headers: {X-Frame-Options: DENY, Cache-Control: max-age=60}", nil)
+	s := newProxyFixture(t, serveContent, "routes: {/: {auth: required}}\nresponse_headers: {X-Frame-Options: DENY, Cache-Control: max-age=60}", nil)
 
 	for line, cacheControl := range map[string]string{
 		"GET /orders HTTP/1.1":  "max-age=60",
@@ -48,7 +48,7 @@ func TestEmbedding_WarnsOnceAboutFieldsThatNeedServe(t *testing.T) {
 	g.Guard()
 	for _, field := range []string{"compress", "send_real_ip", "response_headers"} {
 		if got := log.Count(field + ": has no effect on Handler"); got != 1 {
-			t.Errorf("took a handler and a guard, and got %d warnings about %s, want 1:\n%s", got, field, log)
+			t.Errorf("after calling Handler and Guard: got %d warnings about %s, want 1:\n%s", got, field, log)
 		}
 	}
 }
@@ -62,6 +62,6 @@ func TestEmbedding_WarnsAboutHTTP2(t *testing.T) {
 	before := log.Count("GATEWAY_HTTP2")
 	g.Handler()
 	if got := log.Count("GATEWAY_HTTP2: has no effect on Handler"); before != 0 || got != 1 {
-		t.Errorf("got %d warnings before the app took a handler, and %d after; want 0 and 1:\n%s", before, got, log)
+		t.Errorf("got %d warnings before calling Handler and %d after; want 0 and 1:\n%s", before, got, log)
 	}
 }

@@ -18,14 +18,15 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// shop is a gateway in front of an API, with a visitor who has the anon key of its project.
-type shop struct {
+// proxyFixture is a gateway in front of an API, with a client that uses the project's anon key.
+type proxyFixture struct {
 	*host
 	url string
 }
 
-// openShop takes a policy in which PROJECT stands for the project's id, and further settings.
-func openShop(t testing.TB, api http.HandlerFunc, policy string, environ map[string]string) shop {
+// newProxyFixture starts a gateway in front of api. PROJECT in the policy is replaced with the project's ID, and environ
+// adds or overrides settings.
+func newProxyFixture(t testing.TB, api http.HandlerFunc, policy string, environ map[string]string) proxyFixture {
 	t.Helper()
 	testkit.AvoidMidnight(time.Minute)
 
@@ -44,28 +45,28 @@ func openShop(t testing.TB, api http.HandlerFunc, policy string, environ map[str
 	h.Gateway = open(t, gateway.Config{Store: newStore(t), Settings: &settings, AuditLog: h.audit, Logger: slog.New(slog.DiscardHandler)})
 	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.Anon, Project: h.project, IssuedAt: time.Now()})
 	must(t, err)
-	return shop{h, serveWhole(t, h.Gateway)}
+	return proxyFixture{h, serveGateway(t, h.Gateway)}
 }
 
-// want checks the outcome of a request, in the words of knock.
-func (s shop) want(outcome, path string, headers ...string) {
+// want sends a GET request and checks its outcome, as returned by requestOutcome.
+func (s proxyFixture) want(outcome, path string, headers ...string) {
 	s.t.Helper()
-	if got := knock(s.t, "GET", s.url+path, append(headers, "Authorization", "Bearer "+s.key)); got != outcome {
+	if got := requestOutcome(s.t, "GET", s.url+path, append(headers, "Authorization", "Bearer "+s.key)); got != outcome {
 		s.t.Errorf("%s: got %s, want %s", path, got, outcome)
 	}
 }
 
 func serveContent(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "content") }
 
-func TestBillable_FalseCountsOnlyForTheMinute(t *testing.T) {
+func TestBillable_UnbilledRouteCountsOnlyTowardRateLimit(t *testing.T) {
 	t.Parallel()
-	testkit.InOneMinute(t, testFalseCountsOnlyForTheMinute)
+	testkit.InOneMinute(t, testUnbilledRouteCountsOnlyTowardRateLimit)
 }
 
-func testFalseCountsOnlyForTheMinute(t testing.TB) {
+func testUnbilledRouteCountsOnlyTowardRateLimit(t testing.TB) {
 	const routes = "routes: {/pay: {billable: false}, /free: {billable: false, strip_prefix: true}}\n"
 	for _, limit := range []string{"requests_per_day", "requests_per_month"} {
-		s := openShop(t, serveContent, routes+"projects: {PROJECT: {name: shop, requests_per_minute: 3, "+limit+": 1}}", nil)
+		s := newProxyFixture(t, serveContent, routes+"projects: {PROJECT: {name: shop, requests_per_minute: 3, "+limit+": 1}}", nil)
 		s.want("in", "/pay")
 		s.want("in", "/orders")
 		s.want("429", "/orders")
@@ -82,20 +83,20 @@ func testFalseCountsOnlyForTheMinute(t testing.TB) {
 	}
 }
 
-func TestTrustedHeaders_OneWithAMinusIsNotBelieved(t *testing.T) {
+func TestTrustedHeaders_MinusPrefixMarksHeaderUntrusted(t *testing.T) {
 	t.Parallel()
-	testkit.InOneMinute(t, testOneWithAMinusIsNotBelieved)
+	testkit.InOneMinute(t, testMinusPrefixMarksHeaderUntrusted)
 }
 
-func testOneWithAMinusIsNotBelieved(t testing.TB) {
+func testMinusPrefixMarksHeaderUntrusted(t testing.TB) {
 	api := func(w http.ResponseWriter, r *http.Request) {
 		got := r.Header.Get("X-Forwarded-For") + " " + r.Header.Get("X-Forwarded-Proto") + " " + r.Header.Get("X-Forwarded-Host")
 		if !strings.HasPrefix(got, "127.0.0.1 http 127.0.0.1:") {
-			t.Errorf("the API got %s", got)
+			t.Errorf("the API got the X-Forwarded-For, -Proto and -Host values %s, want those of the direct connection", got)
 		}
 		serveContent(w, r)
 	}
-	s := openShop(t, api, "default: {caller_requests_per_minute: 1}", map[string]string{
+	s := newProxyFixture(t, api, "default: {caller_requests_per_minute: 1}", map[string]string{
 		"GATEWAY_TRUSTED_PROXIES": "127.0.0.1", "GATEWAY_TRUSTED_HEADERS": "X-Real-IP,-X-Forwarded-For,-x-forwarded-proto,-X-Forwarded-Host",
 	})
 

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-func TestNew_RefusesAWrongConfig(t *testing.T) {
+func TestNew_RejectsInvalidConfig(t *testing.T) {
 	store := newStore(t)
 	for want, config := range map[string]gateway.Config{
 		"Config.Store: missing":                      {},
@@ -29,12 +29,12 @@ func TestNew_RefusesAWrongConfig(t *testing.T) {
 		"store file":                                 {Store: boltstore.At(t.TempDir()), Secret: secret},
 	} {
 		if g, err := gateway.New(config); g != nil || err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hidden") {
-			t.Errorf("got %v, want %q", err, want)
+			t.Errorf("New with an invalid config: got error %v, want one that contains %q and omits the secret", err, want)
 		}
 	}
 }
 
-func TestNew_SharesARegistryWithOtherGateways(t *testing.T) {
+func TestNew_GatewaysCanSharePrometheusRegistry(t *testing.T) {
 	registry := prometheus.NewPedanticRegistry()
 	named := func(name string) prometheus.Registerer {
 		return prometheus.WrapRegistererWith(prometheus.Labels{"gateway": name}, registry)
@@ -49,16 +49,16 @@ func TestNew_SharesARegistryWithOtherGateways(t *testing.T) {
 	first := open(t, config)
 	config.Store = newStore(t)
 	if _, err := gateway.New(config); err == nil || !strings.Contains(err.Error(), "WrapRegistererWith") {
-		t.Fatalf("with the same label: %v", err)
+		t.Fatalf("second gateway with the same label: got error %v, want one that mentions WrapRegistererWith", err)
 	}
 	config.Metrics = named("b")
-	open(t, config) // the failed attempt has closed the store's file
+	open(t, config) // works only if the failed attempt closed the store's file
 	wantGateways(2)
 	must(t, first.Close())
 	wantGateways(1)
 }
 
-func TestHost_LinksOnlyItsOwnStore(t *testing.T) {
+func TestEmbedded_DoesNotLinkUnusedStoreDrivers(t *testing.T) {
 	linked, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "../..", "../../lockcore/store/boltstore", "../../gatewaytest").Output()
 	must(t, err)
 	for _, unwanted := range []string{"google.golang.org/grpc", "go-redis", "jackc/pgx"} {

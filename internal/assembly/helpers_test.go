@@ -25,7 +25,7 @@ import (
 
 const secret = "0123456789abcdef0123456789abcdef"
 
-// host is an app with a gateway that the test still has to mount.
+// host is a Fiber app that embeds a gateway. Each test mounts the gateway's handlers itself.
 type host struct {
 	*gateway.Gateway
 	t       testing.TB
@@ -40,7 +40,7 @@ func newHost(t *testing.T, config fiber.Config) *host {
 	return newHostWith(t, config, "default: {requests_per_minute: 5}")
 }
 
-// newHostWith returns a host with this policy, in which PROJECT stands for the id of its project.
+// newHostWith returns a host with the given policy, in which PROJECT is replaced with the ID of the host's project.
 func newHostWith(t testing.TB, config fiber.Config, policy string) *host {
 	t.Helper()
 	project := uuid.New()
@@ -75,7 +75,7 @@ func writePolicy(t testing.TB, text string) string {
 
 const ttl = `{"ttl_seconds":600}`
 
-// request returns a request with the key and a new lock token. headers are pairs of a lower-case name and a value.
+// request returns a request with the host's key and a new lock token. headers holds name-value pairs, with lowercase names.
 func (h *host) request(line, body string, headers ...string) *http.Request {
 	method, target, _ := strings.Cut(line, " ")
 	r := httptest.NewRequestWithContext(h.t.Context(), method, target, strings.NewReader(body))
@@ -86,7 +86,7 @@ func (h *host) request(line, body string, headers ...string) *http.Request {
 	return r
 }
 
-// send returns the response. It fails the test if that has another status, unless status is 0.
+// send sends a request and returns the response and its body. It checks the response's status unless status is 0.
 func (h *host) send(status int, line, body string, headers ...string) (*http.Response, string) {
 	h.t.Helper()
 	response, err := h.app.Test(h.request(line, body, headers...), -1)
@@ -94,7 +94,7 @@ func (h *host) send(status int, line, body string, headers ...string) (*http.Res
 	text, err := io.ReadAll(response.Body)
 	must(h.t, err)
 	if status != 0 && response.StatusCode != status {
-		h.t.Errorf("%s: status %d, want %d: %s", line, response.StatusCode, status, text)
+		h.t.Errorf("%s: got status %d, want %d: %s", line, response.StatusCode, status, text)
 	}
 	return response, string(text)
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/project-locks/gateway/internal/admin/api"
 )
 
-// exampleOf finds the name under which the policy explains a field of Limits, and a value that it takes, in JSON. The
-// name is empty if there is none.
+// exampleOf returns the name that policy explain uses for a field of Limits, and a valid JSON value for the field. The
+// name is empty if no such field is found.
 func exampleOf(field reflect.StructField) (name, value string) {
 	for _, limit := range new(policy.Policy).ExplainPlan("") {
 		for _, value := range []string{"17", "402", `"refuse"`} {
@@ -39,7 +39,7 @@ func TestLimits_EveryFieldIsOfferedEverywhere(t *testing.T) {
 	must(t, yaml.Load(api.Document, &described))
 
 	for field := range reflect.TypeFor[policy.Limits]().Fields() {
-		if !field.IsExported() { // the windows have a test of their own
+		if !field.IsExported() { // the window limits are tested separately
 			continue
 		}
 
@@ -62,7 +62,7 @@ func TestLimits_EveryFieldIsOfferedEverywhere(t *testing.T) {
 		h.call(201, "PUT /registry/projects/"+id.String(), fmt.Sprintf("{%q: %s}", name, value))
 		shown := h.call(200, "GET /registry/projects/"+id.String(), "")
 		if limits, _ := shown["limits"].(map[string]any); fmt.Sprint(shown[name]) != plain || fmt.Sprint(limits[name]) != plain {
-			t.Errorf("%s: the registry shows %v, want %s as a member and under limits", name, shown, plain)
+			t.Errorf("%s: the registry shows %v, want %s as a top-level field and under limits", name, shown, plain)
 		}
 
 		row := fmt.Sprintf(`<code>%s</code></td><td class="count">%s<`, name, plain)
@@ -71,7 +71,7 @@ func TestLimits_EveryFieldIsOfferedEverywhere(t *testing.T) {
 		}
 
 		if described.Components.Schemas["Limits"].Properties[name] == nil {
-			t.Errorf("%s: the schema Limits in openapi.yaml lacks it", name)
+			t.Errorf("%s: the Limits schema in openapi.yaml lacks it", name)
 		}
 	}
 }

@@ -21,21 +21,21 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// distantLimit is a policy whose quota ends in about two weeks, whatever today's date.
-func distantLimit() string {
+// distantResetPolicy returns a policy whose monthly quota resets in about two weeks, regardless of today's date.
+func distantResetPolicy() string {
 	return fmt.Sprintf("projects: {PROJECT: {requests_per_month: 99, billing_day: %d}}", time.Now().AddDate(0, 0, 14).Day())
 }
 
-func TestReset_IsLeftOutIfAClientWouldWaitForIt(t *testing.T) {
+func TestResetHeader_DistantResetIsOmittedFrom413And503(t *testing.T) {
 	t.Parallel()
 	api := func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Retry-After", "7")
 		w.Header().Set("X-RateLimit-Reset", "4000000000")
 		respondAsAsked(w, r)
 	}
-	monthly := openShop(t, api, distantLimit(), nil)
-	byMinute := openShop(t, api, "default: {requests_per_minute: 99}", nil)
-	unlimited := openShop(t, api, "{}", nil)
+	monthly := newProxyFixture(t, api, distantResetPolicy(), nil)
+	byMinute := newProxyFixture(t, api, "default: {requests_per_minute: 99}", nil)
+	unlimited := newProxyFixture(t, api, "{}", nil)
 
 	for status, isKept := range map[int]bool{200: true, 500: true, 413: false, 503: false} {
 		target := fmt.Sprint("/?status=", status)
@@ -54,9 +54,9 @@ func TestReset_IsLeftOutIfAClientWouldWaitForIt(t *testing.T) {
 	}
 }
 
-func TestReset_IsLeftOutBehindAGuard(t *testing.T) {
+func TestResetHeader_DistantResetIsOmittedFromGuarded503(t *testing.T) {
 	t.Parallel()
-	h := newHostWith(t, fiber.Config{}, distantLimit())
+	h := newHostWith(t, fiber.Config{}, distantResetPolicy())
 	h.app.Get("/:status", h.Guard(), func(c *fiber.Ctx) error {
 		status, _ := c.ParamsInt("status")
 		return fiber.NewError(status)
@@ -72,7 +72,7 @@ func TestReset_IsLeftOutBehindAGuard(t *testing.T) {
 
 const inSeconds = "rate_limit_reset: seconds\n"
 
-// wantReset checks that the X-RateLimit-Reset of a response is a number in a range.
+// wantReset checks that a response's X-RateLimit-Reset is a number from lowest to highest.
 func wantReset(t *testing.T, what string, response *http.Response, lowest, highest int64) {
 	t.Helper()
 	text := response.Header.Get("X-RateLimit-Reset")
@@ -81,13 +81,13 @@ func wantReset(t *testing.T, what string, response *http.Response, lowest, highe
 	}
 }
 
-func TestReset_InSeconds(t *testing.T) {
+func TestResetHeader_SecondsFormat(t *testing.T) {
 	t.Parallel()
 	const day = 24 * 60 * 60
-	monthly := openShop(t, respondAsAsked, inSeconds+distantLimit(), nil)
-	byMinute := openShop(t, respondAsAsked, inSeconds+"default: {requests_per_minute: 2}", nil)
+	monthly := newProxyFixture(t, respondAsAsked, inSeconds+distantResetPolicy(), nil)
+	byMinute := newProxyFixture(t, respondAsAsked, inSeconds+"default: {requests_per_minute: 2}", nil)
 
-	// The gateway refuses the last request, even if a new minute has begun after the first or the second.
+	// The gateway refuses the last request, even if a new minute begins after the first or second one.
 	for _, status := range []int{503, 200, 200, 200, 200} {
 		response, _ := byMinute.get(fmt.Sprint("/?status=", status))
 		wantReset(t, fmt.Sprint("a ", response.StatusCode, " under a limit per minute"), response, 1, 60)
@@ -102,9 +102,9 @@ func TestReset_InSeconds(t *testing.T) {
 	}
 }
 
-func TestReset_InSecondsIsForGuardsButNotForLocks(t *testing.T) {
+func TestResetHeader_SecondsFormatAppliesToGuardsButNotLocks(t *testing.T) {
 	t.Parallel()
-	h := newHostWith(t, fiber.Config{}, inSeconds+distantLimit())
+	h := newHostWith(t, fiber.Config{}, inSeconds+distantResetPolicy())
 	h.app.Use(h.Handler())
 	h.app.Get("/:status", h.Guard(), func(c *fiber.Ctx) error {
 		status, _ := c.ParamsInt("status")
@@ -122,9 +122,9 @@ func TestReset_InSecondsIsForGuardsButNotForLocks(t *testing.T) {
 	wantReset(t, "a lock request", response, before, time.Now().Unix()+60)
 }
 
-func TestReset_AppsOwnSecondsPassAGuard(t *testing.T) {
+func TestResetHeader_GuardKeepsAppsOwnValueInSeconds(t *testing.T) {
 	t.Parallel()
-	h := newHostWith(t, fiber.Config{}, distantLimit())
+	h := newHostWith(t, fiber.Config{}, distantResetPolicy())
 	h.app.Get("/", h.Guard(), func(c *fiber.Ctx) error {
 		c.Set("X-RateLimit-Reset", "120")
 		return fiber.ErrServiceUnavailable
@@ -134,24 +134,24 @@ func TestReset_AppsOwnSecondsPassAGuard(t *testing.T) {
 	wantReset(t, "the app's 503", response, 120, 120)
 }
 
-// downStore can't decide anything.
-type downStore struct{ openWrapper }
+// downStore is a store whose Decide always fails with ErrDown.
+type downStore struct{ transparentWrapper }
 
 func (downStore) Decide(context.Context, ratelimit.Charge, lockcore.Command) (store.Decision, error) {
 	return store.Decision{}, store.ErrDown
 }
 
-func TestReset_IsLeftOutOfTheGatewaysOwn503(t *testing.T) {
+func TestResetHeader_DistantResetIsOmittedFromGateway503(t *testing.T) {
 	t.Parallel()
 	h := &host{t: t, app: fiber.New()}
-	policy := "default: {requests_per_minute: 9, when_store_unavailable: refuse}\n" + distantLimit()
+	policy := "default: {requests_per_minute: 9, when_store_unavailable: refuse}\n" + distantResetPolicy()
 	project := uuid.New()
 	h.Gateway = open(t, gateway.Config{
 		Secret: secret, PolicyFile: writePolicy(t, strings.ReplaceAll(policy, "PROJECT", project.String())),
 		AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler),
 		Store: func(o store.Options) (store.Store, error) {
 			s, err := newStore(t)(o)
-			return downStore{openWrapper{s}}, err
+			return downStore{transparentWrapper{s}}, err
 		},
 	})
 	h.app.Get("/", h.Guard())

@@ -29,20 +29,20 @@ const (
 	failClosed = "default: {requests_per_minute: 5, when_store_unavailable: refuse}"
 )
 
-// regional is an app whose gateway has a rate limit store. It serves locks, and a guarded handler at /.
-type regional struct {
+// regionalApp is an app whose gateway has a rate limit store. It serves the lock API and a guarded handler at /.
+type regionalApp struct {
 	*host
 	log *testkit.Log
 }
 
-func openRegional(t *testing.T, project uuid.UUID, locks, counts, policy string) regional {
+func newRegionalApp(t *testing.T, project uuid.UUID, locks, counts, policy string) regionalApp {
 	t.Helper()
 	settings := loadSettings(t, map[string]string{
 		"GATEWAY_STORE": locks, "GATEWAY_RATE_LIMIT_STORE": counts, "GATEWAY_POLICY_FILE": writePolicy(t, policy),
 		"GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_AUDIT_HISTORY": "memory",
 	})
 
-	r := regional{&host{t: t, app: fiber.New(), project: project}, &testkit.Log{}}
+	r := regionalApp{&host{t: t, app: fiber.New(), project: project}, &testkit.Log{}}
 	r.Gateway = open(t, gateway.Config{
 		Settings: settings, Stores: stores.FromSettings, AuditLog: io.Discard, Logger: slog.New(slog.NewTextHandler(r.log, nil)),
 	})
@@ -51,8 +51,8 @@ func openRegional(t *testing.T, project uuid.UUID, locks, counts, policy string)
 	return r.as(auth.Grant{Kind: auth.ServiceRole})
 }
 
-// as returns the app with another credential of its project.
-func (r regional) as(grant auth.Grant) regional {
+// as returns a copy of r that sends requests with a different credential for the same project.
+func (r regionalApp) as(grant auth.Grant) regionalApp {
 	grant.Project = r.project
 	grant.IssuedAt = time.Now()
 	key, err := auth.Mint([]byte(secret), grant)
@@ -60,11 +60,11 @@ func (r regional) as(grant auth.Grant) regional {
 
 	other := *r.host
 	other.key = key
-	return regional{&other, r.log}
+	return regionalApp{&other, r.log}
 }
 
-// fence acquires a lock, and returns the header that names its lease.
-func (r regional) fence() []string {
+// fence acquires a lock and returns the fence header for its lease.
+func (r regionalApp) fence() []string {
 	r.t.Helper()
 	_, body := r.send(http.StatusCreated, "POST /locks/a/lease", ttl)
 
@@ -75,12 +75,12 @@ func (r regional) fence() []string {
 	return []string{"x-volcano-fence", fmt.Sprint("a=", lease.Token)}
 }
 
-// wantAdmitted sends requests to the apps in turn, until one is refused. It checks how many that minute has admitted.
-func wantAdmitted(t *testing.T, headers []string, apps ...regional) {
+// wantAdmitted sends requests to the apps in turn until one is refused, then checks how many were admitted in that window.
+func wantAdmitted(t *testing.T, headers []string, apps ...regionalApp) {
 	t.Helper()
 	const want = 5 // the limit in these tests' policies
 
-	admitted := map[string]int{} // by the end of the minute
+	admitted := map[string]int{} // keyed by the window's reset time
 
 	for i := range 100 {
 		response, body := apps[i%len(apps)].send(0, "GET /", "", headers...)
@@ -98,8 +98,8 @@ func wantAdmitted(t *testing.T, headers []string, apps ...regional) {
 	t.Errorf("100 requests were admitted, want %d", want)
 }
 
-// wantPage checks that a page of the admin listener has all of the texts.
-func (r regional) wantPage(path string, texts ...string) {
+// wantPage checks that an admin page contains all the given strings.
+func (r regionalApp) wantPage(path string, texts ...string) {
 	r.t.Helper()
 	page := adminPage(r.Gateway, path)
 	for _, text := range texts {
@@ -109,7 +109,7 @@ func (r regional) wantPage(path string, texts ...string) {
 	}
 }
 
-func (r regional) wantCritical(codes ...string) {
+func (r regionalApp) wantCritical(codes ...string) {
 	r.t.Helper()
 	var notices []struct{ Severity, Code string }
 	must(r.t, json.Unmarshal([]byte(adminPage(r.Gateway, "/notices")), &notices))
@@ -125,13 +125,13 @@ func (r regional) wantCritical(codes ...string) {
 	}
 }
 
-func TestRateLimitStore_EachRegionAllowsTheLimitAndAllShareTheLocks(t *testing.T) {
+func TestRateLimitStore_RegionsCountSeparatelyButShareLocks(t *testing.T) {
 	t.Parallel()
 	testkit.AvoidMidnight(time.Minute)
 	locks, east, west := redistest.Start(t), redistest.Start(t), redistest.Start(t)
 	project := uuid.New()
-	in := func(counts *redistest.Server) regional {
-		return openRegional(t, project, locks.URL(), counts.URL(), "default: {requests_per_minute: 5, caller_requests_per_day: 50}")
+	in := func(counts *redistest.Server) regionalApp {
+		return newRegionalApp(t, project, locks.URL(), counts.URL(), "default: {requests_per_minute: 5, caller_requests_per_day: 50}")
 	}
 	east1, east2, west1 := in(east), in(east), in(west)
 
@@ -148,27 +148,27 @@ func TestRateLimitStore_EachRegionAllowsTheLimitAndAllShareTheLocks(t *testing.T
 			}
 		}
 	}
-	window := locks.Client(t).Get(t.Context(), "{"+project.String()+"}:requests").Val() // reading a fence leaves an empty one
+	window := locks.Client(t).Get(t.Context(), "{"+project.String()+"}:requests").Val() // checking a fence leaves a counter of 0
 	if window != "" && !strings.HasSuffix(window, ":0") {
-		t.Errorf("the lock store has counted forwarded requests: %s", window)
+		t.Errorf("the lock store counted forwarded requests: got counter %s, want none or 0", window)
 	}
 	if east.Client(t).Exists(t.Context(), "{"+project.String()+"}:day").Val() != 1 {
-		t.Error("the caller's day isn't in the rate limit store")
+		t.Error("the caller's daily counter isn't in the rate limit store")
 	}
 }
 
-func TestRateLimitStore_MayBeTheRedisOfTheLocks(t *testing.T) {
+func TestRateLimitStore_CanShareRedisWithLockStore(t *testing.T) {
 	t.Parallel()
 	redis := redistest.Start(t)
 	project := uuid.New()
-	with := openRegional(t, project, redis.URL(), redis.URL(), failOpen)
-	without := openRegional(t, project, redis.URL(), "", failOpen)
+	with := newRegionalApp(t, project, redis.URL(), redis.URL(), failOpen)
+	without := newRegionalApp(t, project, redis.URL(), "", failOpen)
 
 	fence := with.fence()
 	wantAdmitted(t, fence, with, without)
 
 	redis.RestartEmpty(t)
-	testkit.Eventually(t, "the recovery has put the lease back", func() bool {
+	testkit.Eventually(t, "recovery has restored the lease", func() bool {
 		response, _ := without.send(0, "POST /locks/a/lease", ttl)
 		if response.StatusCode == http.StatusCreated {
 			t.Fatal("the lock got a second owner after Redis had lost its data")
@@ -180,13 +180,13 @@ func TestRateLimitStore_MayBeTheRedisOfTheLocks(t *testing.T) {
 func TestRateLimitStore_KeepsLimitsWhileTheLockStoreIsDown(t *testing.T) {
 	t.Parallel()
 	locks := redistest.Start(t)
-	r := openRegional(t, uuid.New(), locks.URL(), redistest.Start(t).URL(), failClosed)
+	r := newRegionalApp(t, uuid.New(), locks.URL(), redistest.Start(t).URL(), failClosed)
 	fence := r.fence()
 
 	locks.Kill()
 	wantAdmitted(t, nil, r)
 
-	r.project = uuid.New() // its limit isn't used up
+	r.project = uuid.New() // a project that hasn't used up its limit
 	other := r.as(auth.Grant{Kind: auth.ServiceRole})
 	if _, body := other.send(http.StatusServiceUnavailable, "GET /", "", fence...); !strings.Contains(body, "lock_service_unavailable") {
 		t.Errorf("a fenced request got %s, want lock_service_unavailable", body)
@@ -196,12 +196,12 @@ func TestRateLimitStore_KeepsLimitsWhileTheLockStoreIsDown(t *testing.T) {
 	r.wantPage("/metrics", "\ngateway_store_up 0", "\ngateway_rate_limit_store_up 1", "\ngateway_forward_uncounted_total 0")
 }
 
-func TestRateLimitStore_OutageCostsNoLockAndSkipsNoFence(t *testing.T) {
+func TestRateLimitStore_LocksAndFencesWorkDuringOutage(t *testing.T) {
 	t.Parallel()
 	locks, counts := redistest.Start(t), redistest.Start(t)
 	project := uuid.New()
-	allowing := openRegional(t, project, locks.URL(), counts.URL(), failOpen)
-	refusing := openRegional(t, project, locks.URL(), counts.URL(), failClosed)
+	allowing := newRegionalApp(t, project, locks.URL(), counts.URL(), failOpen)
+	refusing := newRegionalApp(t, project, locks.URL(), counts.URL(), failClosed)
 
 	counts.Kill()
 	fence := allowing.fence()
@@ -228,10 +228,10 @@ func TestRateLimitStore_OutageCostsNoLockAndSkipsNoFence(t *testing.T) {
 	refusing.wantCritical()
 }
 
-func TestRateLimitStore_WrongPasswordStopsARollout(t *testing.T) {
+func TestRateLimitStore_WrongPasswordFailsReadiness(t *testing.T) {
 	t.Parallel()
 	counts := redistest.Start(t, "--user", "counter", "on", ">old", "~*", "+@all")
-	r := openRegional(t, uuid.New(), redistest.Start(t).URL(), "redis://counter:hidden@"+counts.Addr, failOpen)
+	r := newRegionalApp(t, uuid.New(), redistest.Start(t).URL(), "redis://counter:hidden@"+counts.Addr, failOpen)
 
 	r.wantPage("/readyz", `"status":"unavailable"`, `"error":"the rate limit store is unavailable`, "WRONGPASS")
 	r.wantPage("/readyz/forwarding", `"status":"ok"`)
@@ -240,10 +240,10 @@ func TestRateLimitStore_WrongPasswordStopsARollout(t *testing.T) {
 	testkit.Eventually(t, "the gateway is ready", func() bool { return strings.Contains(adminPage(r.Gateway, "/readyz"), `"status":"ok"`) })
 }
 
-func TestRateLimitStore_IsNamedWithoutItsPassword(t *testing.T) {
+func TestRateLimitStore_ConsoleShowsURLWithoutPassword(t *testing.T) {
 	t.Parallel()
 	counts := redistest.Start(t, "--requirepass", "s3cr3t")
-	r := openRegional(t, uuid.New(), redistest.Start(t).URL(), "redis://:s3cr3t@"+counts.Addr, failOpen)
+	r := newRegionalApp(t, uuid.New(), redistest.Start(t).URL(), "redis://:s3cr3t@"+counts.Addr, failOpen)
 	project := "/projects/" + r.project.String()
 
 	testkit.Eventually(t, "the console shows this minute's requests", func() bool {
@@ -259,18 +259,18 @@ func TestRateLimitStore_IsNamedWithoutItsPassword(t *testing.T) {
 	}
 }
 
-func TestRateLimitStore_IsLeftOutOfTheMetricsOfTheLockStore(t *testing.T) {
+func TestRateLimitStore_IsExcludedFromLockStoreMetrics(t *testing.T) {
 	t.Parallel()
-	r := openRegional(t, uuid.New(), redistest.Start(t).URL(), redistest.Start(t).URL(), "default: {requests_per_minute: 1000000}")
+	r := newRegionalApp(t, uuid.New(), redistest.Start(t).URL(), redistest.Start(t).URL(), "default: {requests_per_minute: 1000000}")
 
-	for range 200 { // enough for blocks
+	for range 200 { // enough for the gateway to start counting in blocks
 		r.send(http.StatusTeapot, "GET /", "")
 	}
 	r.wantPage("/metrics", `gateway_lease_decisions_total{operation="none",verdict="nothing"} 200`+"\n",
 		"\ngateway_store_decision_duration_seconds_count 0\n")
 }
 
-func TestRateLimitStore_OpensThroughTheStoresOfAnApp(t *testing.T) {
+func TestRateLimitStore_IsOpenedThroughConfigStores(t *testing.T) {
 	t.Parallel()
 	counts := redistest.Start(t)
 	settings := loadSettings(t, map[string]string{"GATEWAY_STORE": redistest.Start(t).URL(), "GATEWAY_RATE_LIMIT_STORE": counts.URL()})

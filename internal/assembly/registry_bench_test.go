@@ -28,7 +28,7 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-// BenchmarkRegistry measures the start of a gateway, a sign-up's first call, and a request to a guarded handler with each
+// BenchmarkRegistry measures gateway startup, the first call of a sign-up, and a request to a guarded handler with each
 // kind of key. Each project has one key. Requests skip the network, and cpu-µs/op leaves out PostgreSQL's work.
 func BenchmarkRegistry(b *testing.B) {
 	server := pgtest.Start(b, "fsync=on", "shared_buffers=128MB")
@@ -37,7 +37,7 @@ func BenchmarkRegistry(b *testing.B) {
 		b.Run(fmt.Sprint("file/", projects), func(b *testing.B) { benchRegistry(b, "bolt://"+b.TempDir()+"/registry.db", "store", projects) })
 	}
 
-	// A change waits for its receipt, which is stored beside the history. Above, that is a local file.
+	// A change waits for its receipt, which is stored with the audit history. The cases above use a local file.
 	b.Run("receipts-in-PostgreSQL/10000", func(b *testing.B) {
 		url := server.NewDatabase(b).URL()
 		benchRegistry(b, url, url, 10_000)
@@ -85,7 +85,7 @@ func benchRegistry(b *testing.B, url, history string, projects int) {
 	g := start(b)
 	defer func() { must(b, g.Close()) }()
 	handler := handlerOf(g)
-	send(b, handler, "GET", "/orders", issuedKey, "", http.StatusOK)                            // waits for the load, even if New hasn't
+	send(b, handler, "GET", "/orders", issuedKey, "", http.StatusOK)                            // waits for the registry to load, in case New didn't
 	b.Logf("the gateway keeps %d bytes for each project", (liveHeap()-before)/uint64(projects)) //nolint:gosec // it's positive
 
 	mint := func(project uuid.UUID, permission string) string {
@@ -95,7 +95,7 @@ func benchRegistry(b *testing.B, url, history string, projects int) {
 		return "Bearer " + key
 	}
 
-	// A view of the console's list should allocate at most 20 MB with 100,000 projects.
+	// Rendering the console's project list should allocate at most 20 MB with 100,000 projects.
 	admin := g.Admin()
 	for name, query := range map[string]string{"list": "", "list-sorted": "?sort=limited", "list-filtered": "?name=customer-1"} {
 		b.Run(name, func(b *testing.B) {
@@ -127,7 +127,7 @@ func benchRegistry(b *testing.B, url, history string, projects int) {
 	}
 }
 
-// fillRegistry adds projects with one key each, in one append. It returns the last project, and its key as a header's value.
+// fillRegistry adds projects with one key each, in one append. It returns the last project and its Authorization value.
 func fillRegistry(b *testing.B, settings configs.Settings, projects int) (project uuid.UUID, key string) {
 	list := changestest.After(changes.Position{}, 2*projects)
 	for i := 0; i < len(list); i += 2 {
@@ -157,7 +157,7 @@ func handlerOf(g *gateway.Gateway) fasthttp.RequestHandler {
 	return app.Handler()
 }
 
-// benchContext is reused, as a server's is. Otherwise a longer key would cost more allocations.
+// benchContext is reused across requests, as in a real server. Otherwise a longer key would cost more allocations.
 var benchContext fasthttp.RequestCtx
 
 func send(b *testing.B, handler fasthttp.RequestHandler, method, path, authorization, body string, status int) {
@@ -180,7 +180,7 @@ func send(b *testing.B, handler fasthttp.RequestHandler, method, path, authoriza
 	c.Response.Reset()
 }
 
-// measure also reports this process's CPU time, which depends less on the machine's other work.
+// measure benchmarks operation. It also reports the process's CPU time, which is less sensitive to other load.
 func measure(b *testing.B, operation func()) {
 	cpuTime := func() time.Duration {
 		var usage syscall.Rusage

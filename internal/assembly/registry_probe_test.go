@@ -28,7 +28,7 @@ func TestNeedsProbe_UnlessTheReceiptsAreInRedis(t *testing.T) {
 		settings.AuditHistory.URL.Scheme = c.history
 
 		if got := needsProbe(settings, !c.inMemory); got != c.want {
-			t.Errorf("%+v: got %t", c, got)
+			t.Errorf("needsProbe for %+v: got %t, want %t", c, got, c.want)
 		}
 	}
 }

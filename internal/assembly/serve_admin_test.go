@@ -10,9 +10,9 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// The audit log records this address for a force release. A balancer may send the header with its health checks, but it
-// passes on no operator, so the header proves nothing here.
-func TestAdminListener_PROXYHeaderDoesNotChooseTheAddress(t *testing.T) {
+// The audit log records the client's address for a force release. A load balancer may send a PROXY header with its
+// health checks, but it doesn't relay operators' requests, so the admin listener can't trust the header.
+func TestAdminListener_IgnoresAddressInPROXYHeader(t *testing.T) {
 	g := &Gateway{log: slog.New(slog.DiscardHandler)}
 	g.settings.ProxyProtocolFrom = configs.Networks{netip.MustParsePrefix("127.0.0.1/32")}
 	plain, err := net.Listen("tcp", "127.0.0.1:0")

@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 )
 
-func TestShutdown_PortClosesAfterThreeDoubtsInARow(t *testing.T) {
-	// In the reads, a dot shows that the gateway is alone, and an x fails or shows another gateway.
+func TestShutdown_ClosesPortAfterThreeConsecutiveNotAlonePolls(t *testing.T) {
+	// Each character is one poll: a dot finds this gateway alone, and an x fails or finds another gateway.
 	for _, reads := range []string{"xxx", "..xxx", "x.xx.xx..xxx"} {
 		synctest.Test(t, func(t *testing.T) {
 			count := 0
@@ -17,7 +17,7 @@ func TestShutdown_PortClosesAfterThreeDoubtsInARow(t *testing.T) {
 			})
 
 			if count != len(reads) {
-				t.Errorf("with the reads %s, the port closed after %d, want after the last", reads, count)
+				t.Errorf("with the polls %s, the port closed after poll %d, want after the last one", reads, count)
 			}
 		})
 	}

@@ -57,13 +57,14 @@ func TestShutdown_AuditsTheStreamsOfAStalledHTTP2Connection(t *testing.T) {
 			lines, err := os.ReadFile(auditLog)
 			must(t, err)
 			if got := strings.Count(string(lines), `"ended_by":"shutdown"`); got != streams {
-				t.Errorf("the shutdown has written %d end events, want %d:\n%s", got, streams, lines)
+				t.Errorf("shutdown wrote %d end events, want %d:\n%s", got, streams, lines)
 			}
 		})
 	}
 }
 
-// startEndlessAPI starts an API whose responses never end. The channel gets a value for each that the gateway has stopped reading.
+// startEndlessAPI starts an API whose responses never end. The channel receives a value for each response that the
+// gateway stops reading.
 func startEndlessAPI(t *testing.T) (url string, stalled chan struct{}) {
 	const pause = 200 * time.Millisecond
 	stalled = make(chan struct{}, 10)

@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestShutdown_ExpectsHoldersForAMinuteAfterAGrantOrRenewal(t *testing.T) {
+func TestShutdown_KeepsPortOpenIfLeaseWasGrantedOrRenewedInLastMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &Gateway{
 			settings: configs.Settings{StoreTimeout: time.Second}, log: slog.New(slog.DiscardHandler), metrics: prometheus.NewRegistry(),

@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// lateStore returns a decision only a moment after it was closed, like a store whose last write is slow.
+// lateStore returns a decision only after the store is closed, like a store whose last write is slow.
 type lateStore struct {
 	store.Store
 	onDecision func()
@@ -70,6 +70,6 @@ func TestShutdown_AuditsAGrantThatOutlastsTheTimeout(t *testing.T) {
 	lines, err := os.ReadFile(path)
 	must(t, err)
 	if !strings.Contains(string(lines), `"status":201`) {
-		t.Errorf("after Close, the audit log has %q, want the line of the grant", lines)
+		t.Errorf("after Close, the audit log has %q, want an event for the grant", lines)
 	}
 }

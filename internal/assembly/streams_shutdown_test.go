@@ -26,8 +26,8 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-// The WebSocket's connection closes first. Its end event follows only when the wait for its permit is over.
-func TestShutdown_AuditsAWebSocketWhosePermitIsSlowToReturn(t *testing.T) {
+// The WebSocket's connection closes first. Its end event is written only after the wait to release its permit ends.
+func TestShutdown_AuditsWebSocketDespiteSlowPermitRelease(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { testkit.ServeWebSocket(t, w) }))
 	t.Cleanup(api.Close)
@@ -63,7 +63,7 @@ func TestShutdown_AuditsAWebSocketWhosePermitIsSlowToReturn(t *testing.T) {
 	metrics := httptest.NewRecorder()
 	g.Admin().ServeHTTP(metrics, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/metrics", nil))
 	if !strings.Contains(metrics.Body.String(), `gateway_route_streams_total{ended_by="shutdown"`) {
-		t.Error("Serve has returned before the WebSocket's end was reported, so Close could lose its end event")
+		t.Error("Serve returned before the WebSocket's end was reported, so Close could lose its end event")
 	}
 
 	redis.Signal(t, syscall.SIGCONT)

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestSendSecret_NeedsTheSetting(t *testing.T) {
+func TestSendSecret_RequiresUpstreamSecret(t *testing.T) {
 	t.Parallel()
 	const sends = "routes: {/a: {send_secret: true}}"
 	const want = "line 1: route /a has send_secret, but GATEWAY_UPSTREAM_SECRET isn't set"

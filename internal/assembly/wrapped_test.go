@@ -21,7 +21,7 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-func TestWrappedKeys_WorkUntilRevokedAndReachNoLog(t *testing.T) {
+func TestWrappedKeys_WorkUntilRevokedAndAreNeverLogged(t *testing.T) {
 	t.Parallel()
 	logs, err := os.Create(filepath.Join(t.TempDir(), "logs"))
 	must(t, err)
@@ -69,8 +69,8 @@ func TestWrappedKeys_WorkUntilRevokedAndReachNoLog(t *testing.T) {
 	}
 }
 
-// serveStreams starts a gateway with a registry. Its API responds with endless event streams, and with the key's id in X-Got.
-func serveStreams(t *testing.T, logs io.Writer) (*gateway.Gateway, *doors) {
+// serveStreams starts a gateway with a registry. Its API responds with endless event streams and puts the key ID in X-Got.
+func serveStreams(t *testing.T, logs io.Writer) (*gateway.Gateway, *accessFixture) {
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
 		w.Header().Set("X-Got", r.Header.Get(proxy.HeaderKeyID))
@@ -93,7 +93,7 @@ func serveStreams(t *testing.T, logs io.Writer) (*gateway.Gateway, *doors) {
 
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: manager, Permissions: []string{manage}})
 	must(t, err)
-	return g, &doors{proxy: serveWhole(t, g), credentials: map[string]string{"manager": key}}
+	return g, &accessFixture{proxy: serveGateway(t, g), credentials: map[string]string{"manager": key}}
 }
 
 func subscribe(t *testing.T, url, authorization string) *http.Response {
