@@ -22,17 +22,17 @@ import (
 	"github.com/google/uuid"
 )
 
-// stubAuthority speaks just enough ACME for what Debian's Pebble can't show: advice, rate limits and bad responses. The
-// end-to-end tests use Pebble.
+// stubAuthority is a CA that implements just enough ACME to test what Debian's Pebble can't: renewal advice, rate limits
+// and bad responses. The end-to-end tests use Pebble.
 type stubAuthority struct {
 	acmeAuthority
 
 	mu       sync.Mutex
-	replaces string // in the last order
+	replaces string // the "replaces" field of the last order
 }
 
-// startStub starts an authority on loopback. A handler in special replaces the usual one of its path.
-func startStub(t *testing.T, givesAdvice bool, special map[string]http.HandlerFunc) *stubAuthority {
+// startStub starts a CA on loopback. Each handler in overrides replaces the default handler for its path.
+func startStub(t *testing.T, givesAdvice bool, overrides map[string]http.HandlerFunc) *stubAuthority {
 	a := &stubAuthority{}
 	var chain []byte
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -44,7 +44,7 @@ func startStub(t *testing.T, givesAdvice bool, special map[string]http.HandlerFu
 		w.Header().Set("Location", base+"/created")
 
 		path := strings.Split(r.URL.Path, "/")[1]
-		if handler := special[path]; handler != nil {
+		if handler := overrides[path]; handler != nil {
 			handler(w, r)
 			return
 		}
@@ -117,7 +117,7 @@ func send(body string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) }
 }
 
-func TestACME_UsesAdviceWhereTheAuthorityGivesSome(t *testing.T) {
+func TestACME_UsesRenewalAdviceIfAvailable(t *testing.T) {
 	for _, givesAdvice := range []bool{true, false} {
 		a := startStub(t, givesAdvice, nil)
 		request := orderRequest{name: api, accountKey: newKey()}
@@ -130,7 +130,7 @@ func TestACME_UsesAdviceWhereTheAuthorityGivesSome(t *testing.T) {
 
 		a.mu.Lock()
 		if (a.replaces != "") != givesAdvice {
-			t.Errorf("the authority gives advice: %v, and a renewal has replaces=%q", givesAdvice, a.replaces)
+			t.Errorf("CA gives advice: %v; the renewal has replaces=%q, want it set only if the CA gives advice", givesAdvice, a.replaces)
 		}
 		a.mu.Unlock()
 
@@ -154,20 +154,20 @@ func TestACME_ExplainsFailedOrders(t *testing.T) {
 		retryAfter      time.Duration
 		replacesAccount bool
 	}{
-		"429 with seconds":      {"order", refuse(429, "rateLimited", "7200"), "the reason", 2 * time.Hour, false},
-		"429 with a date":       {"account", refuse(429, "rateLimited", inThreeHours), "the reason", 3 * time.Hour, false},
-		"429 for ever":          {"order", refuse(429, "rateLimited", strings.Repeat("9", 30)), "the reason", day, false},
-		"429 without a time":    {"order", refuse(429, "rateLimited", "soon"), "the reason", 0, false},
-		"a refused account":     {"account", refuse(403, "unauthorized", ""), "the reason", 0, true},
-		"a deactivated account": {"account", send(`{"status":"deactivated"}`), "deactivated", 0, true},
-		"a refused name":        {"order", refuse(403, "unauthorized", "7200"), "the reason", 0, false},
-		"a huge response":       {"order", send(strings.Repeat(" ", 1<<20)), "more than 65536 bytes", 0, false},
-		"no directory":          {"directory", send("{}"), "GATEWAY_ACME_URL", 0, false},
+		"429 with seconds":            {"order", refuse(429, "rateLimited", "7200"), "the reason", 2 * time.Hour, false},
+		"429 with a date":             {"account", refuse(429, "rateLimited", inThreeHours), "the reason", 3 * time.Hour, false},
+		"429 with a huge Retry-After": {"order", refuse(429, "rateLimited", strings.Repeat("9", 30)), "the reason", day, false},
+		"429 without a time":          {"order", refuse(429, "rateLimited", "soon"), "the reason", 0, false},
+		"a refused account":           {"account", refuse(403, "unauthorized", ""), "the reason", 0, true},
+		"a deactivated account":       {"account", send(`{"status":"deactivated"}`), "deactivated", 0, true},
+		"a refused name":              {"order", refuse(403, "unauthorized", "7200"), "the reason", 0, false},
+		"a huge response":             {"order", send(strings.Repeat(" ", 1<<20)), "more than 65536 bytes", 0, false},
+		"no directory":                {"directory", send("{}"), "GATEWAY_ACME_URL", 0, false},
 	} {
 		a := startStub(t, false, map[string]http.HandlerFunc{c.path: c.handler})
 		_, err := a.order(t.Context(), orderRequest{name: api, accountKey: newKey()})
 		if err == nil {
-			t.Fatalf("%s: the order has succeeded", name)
+			t.Fatalf("%s: the order succeeded, want an error", name)
 		}
 
 		limited, _ := errors.AsType[rateLimitError](err)
@@ -207,7 +207,7 @@ func TestCheckDestination_KeepsTestsAwayFromPublicAuthorities(t *testing.T) {
 
 func TestSession_ChecksTheDestinationBeforeItConnects(t *testing.T) {
 	transport := &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) {
-		t.Error("the session has tried to connect")
+		t.Error("the session tried to connect, want it to refuse first")
 		return nil, errRefused
 	}}
 

@@ -15,13 +15,13 @@ import (
 
 func TestGet_FallsBackToTheFirstName(t *testing.T) {
 	const www = "www.example.test"
-	inWorld(t, day, []string{api, www, deadName}, func(w *world) {
+	simulate(t, day, []string{api, www, deadName}, func(w *simulation) {
 		g := w.start()
 		if certificate, err := g.Get(&tls.ClientHelloInfo{ServerName: api}); err == nil || g.Earliest() != nil {
-			t.Errorf("during the first order, a handshake gets %v, want an error at once", certificate)
+			t.Errorf("during the first order, a handshake gets %v, want an immediate error", certificate)
 		}
 
-		w.pass(2 * validationTime)
+		w.advance(2 * validationTime)
 		for asked, want := range map[string]string{api: api, "WWW.Example.test": www, "": api, "other.test": api, deadName: api} {
 			if certificate, err := g.Get(&tls.ClientHelloInfo{ServerName: asked}); err != nil || certificate.Leaf.DNSNames[0] != want {
 				t.Errorf("a client that asks for %q doesn't get the certificate of %s; error: %v", asked, want, err)
@@ -33,12 +33,12 @@ func TestGet_FallsBackToTheFirstName(t *testing.T) {
 
 func TestEarliest_IsTheFirstToExpire(t *testing.T) {
 	const www = "www.example.test"
-	inWorld(t, day, []string{www}, func(w *world) {
+	simulate(t, day, []string{www}, func(w *simulation) {
 		first := w.start()
-		w.pass(time.Hour)
+		w.advance(time.Hour)
 		w.names = []string{api, www}
 		g := first.restart()
-		w.pass(time.Minute)
+		w.advance(time.Minute)
 
 		if got := g.Earliest().DNSNames[0]; g.served(api) == nil || got != www {
 			t.Errorf("the earliest certificate is that of %s, want %s, which is an hour older", got, www)
@@ -46,16 +46,16 @@ func TestEarliest_IsTheFirstToExpire(t *testing.T) {
 	})
 }
 
-func TestProblems_NameTheCauseAndTheNextAttemptAtEveryGateway(t *testing.T) {
+func TestProblems_EveryGatewayReportsCauseAndNextAttempt(t *testing.T) {
 	for cause, failure := range map[string]func(context.Context) error{
 		"no such [31m host":                     func(context.Context) error { return errors.New("no such\n\x1b[31m host") },
 		"the ACME client has panicked: nil map": func(context.Context) error { panic("nil map") },
 	} {
-		inWorld(t, 3*time.Hour, onlyAPI, func(w *world) {
+		simulate(t, 3*time.Hour, onlyAPI, func(w *simulation) {
 			gateways := []*node{w.start(), w.start()}
-			w.pass(time.Minute)
+			w.advance(time.Minute)
 			w.change(func() { w.failure = failure })
-			w.pass(2*time.Hour - 30*time.Second)
+			w.advance(2*time.Hour - 30*time.Second)
 
 			want := api + ": " + cause + ". The next attempt is at 2000-01-01 02:01:05 UTC"
 			for i, g := range gateways {
@@ -64,7 +64,7 @@ func TestProblems_NameTheCauseAndTheNextAttemptAtEveryGateway(t *testing.T) {
 				}
 			}
 
-			w.pass(time.Hour)
+			w.advance(time.Hour)
 			problems := gateways[0].Problems()
 			if len(problems) != 2 || problems[1].Kind() != health.CertificateInvalid {
 				t.Fatalf("after the expiry, the problems are %v, want certificate_invalid too", problems)
@@ -76,7 +76,7 @@ func TestProblems_NameTheCauseAndTheNextAttemptAtEveryGateway(t *testing.T) {
 			}
 
 			w.endFailure()
-			w.pass(10 * time.Minute)
+			w.advance(10 * time.Minute)
 			if problems := gateways[1].Problems(); len(problems) > 0 {
 				t.Errorf("after a renewal, the problems are %v, want none", problems)
 			}
@@ -85,20 +85,20 @@ func TestProblems_NameTheCauseAndTheNextAttemptAtEveryGateway(t *testing.T) {
 }
 
 func TestProblems_RenewalIsOverdueWithoutAFailure(t *testing.T) {
-	inWorld(t, 6*time.Hour, onlyAPI, func(w *world) {
+	simulate(t, 6*time.Hour, onlyAPI, func(w *simulation) {
 		g := w.start()
-		w.pass(time.Minute)
+		w.advance(time.Minute)
 		w.changeRow(func(s state) {
 			e := s.Names[api]
 			e.HeldUntil = time.Now().Add(day)
 			s.set(api, e)
 		})
 
-		w.pass(5*time.Hour - 2*time.Minute)
+		w.advance(5*time.Hour - 2*time.Minute)
 		if got := g.notObtained(api); got != "" {
-			t.Errorf("before five sixths of the lifetime, the gateway reports %q", got)
+			t.Errorf("before five sixths of the lifetime, the gateway reports %q, want no problem", got)
 		}
-		w.pass(2 * time.Minute)
+		w.advance(2 * time.Minute)
 		if got := g.notObtained(api); !strings.Contains(got, "overdue") || !strings.Contains(got, "next attempt is at 2000-01-02") {
 			t.Errorf("after five sixths of the lifetime, the gateway reports %q, want an overdue renewal and the next attempt", got)
 		}
@@ -106,49 +106,49 @@ func TestProblems_RenewalIsOverdueWithoutAFailure(t *testing.T) {
 }
 
 func TestProblems_EndWhenTheAuthorityWithdrawsItsAdvice(t *testing.T) {
-	inWorld(t, 90*day, onlyAPI, func(w *world) {
+	simulate(t, 90*day, onlyAPI, func(w *simulation) {
 		w.adviceInterval = time.Minute
 		g := w.start()
-		w.pass(2 * time.Hour)
+		w.advance(2 * time.Hour)
 		w.change(func() {
 			w.urgentBefore = time.Now()
 			w.refusesReplaces = true
 		})
-		w.pass(30 * time.Second)
+		w.advance(30 * time.Second)
 		if g.notObtained(api) == "" {
 			t.Fatal("the gateway doesn't report that an early renewal has failed")
 		}
 
 		w.change(func() { w.urgentBefore = time.Time{} })
 		g = g.restart()
-		w.pass(5 * time.Minute)
+		w.advance(5 * time.Minute)
 		if got := g.notObtained(api); got != "" {
 			t.Errorf("no renewal is needed any more, but the gateway reports %q", got)
 		}
 	})
 }
 
-func TestFile_IsPrivateAndComesBack(t *testing.T) {
-	inWorld(t, day, onlyAPI, func(w *world) {
+func TestFile_IsPrivateAndRecreatedIfMissing(t *testing.T) {
+	simulate(t, day, onlyAPI, func(w *simulation) {
 		blocker := filepath.Join(t.TempDir(), "data")
 		must(t, os.WriteFile(blocker, nil, 0o600))
-		folder := filepath.Join(blocker, "certificates")
-		g := w.startIn(folder)
-		w.pass(2 * validationTime)
-		if got := g.notObtained("GATEWAY_ACME_DIR"); g.served(api) == nil || !strings.Contains(got, blocker) || CheckFolder(folder) == nil {
-			t.Errorf("without a folder, the gateway reports %q; want the path in that report, a certificate anyway, and an error from CheckFolder", got)
+		dir := filepath.Join(blocker, "certificates")
+		g := w.startIn(dir)
+		w.advance(2 * validationTime)
+		if got := g.notObtained("GATEWAY_ACME_DIR"); g.served(api) == nil || !strings.Contains(got, blocker) || CheckFolder(dir) == nil {
+			t.Errorf("without a directory, the gateway reports %q; want the path in that report, a certificate anyway, and an error from CheckFolder", got)
 		}
 
-		for _, cause := range []string{"its folder can be created", "its folder was deleted"} {
+		for _, cause := range []string{"its directory can be created", "its directory was deleted"} {
 			must(t, os.RemoveAll(blocker))
-			must(t, CheckFolder(folder))
-			w.pass(time.Minute)
+			must(t, CheckFolder(dir))
+			w.advance(time.Minute)
 
-			files, _ := filepath.Glob(filepath.Join(folder, "*"))
+			files, _ := filepath.Glob(filepath.Join(dir, "*"))
 			if len(files) != 1 || len(g.Problems()) > 0 {
 				t.Fatalf("a minute after %s, the files are %v and the problems %v; want one file, and no problem", cause, files, g.Problems())
 			}
-			for _, path := range []string{folder, files[0]} {
+			for _, path := range []string{dir, files[0]} {
 				if info, err := os.Stat(path); err != nil || info.Mode().Perm()&0o077 != 0 {
 					t.Errorf("other users have access to %s; error: %v", path, err)
 				}
@@ -157,19 +157,19 @@ func TestFile_IsPrivateAndComesBack(t *testing.T) {
 	})
 }
 
-func TestFile_DamageDoesNotSpread(t *testing.T) {
+func TestFile_CorruptionDoesNotSpreadToOtherGateways(t *testing.T) {
 	future := time.Now().AddDate(1, 0, 0)
 	damaged := state{Account: account{Key: []byte("no key"), Generation: 9}, Names: map[string]entry{api: {PEM: "no PEM", Obtained: future}}}
 	for _, text := range []string{"", `{"account":`, "null", `{"names":[]}`, string(damaged.encode())} {
-		inWorld(t, day, onlyAPI, func(w *world) {
+		simulate(t, day, onlyAPI, func(w *simulation) {
 			healthy := w.start()
-			w.pass(2 * validationTime)
+			w.advance(2 * validationTime)
 			before := healthy.current.Load()
 
-			folder := t.TempDir()
-			must(t, os.WriteFile(filepath.Join(folder, idOf(directory)+".json"), []byte(text), 0o600))
-			g := w.startIn(folder)
-			w.pass(2 * time.Minute)
+			dir := t.TempDir()
+			must(t, os.WriteFile(filepath.Join(dir, idOf(directory)+".json"), []byte(text), 0o600))
+			g := w.startIn(dir)
+			w.advance(2 * time.Minute)
 
 			for _, g := range []*node{healthy, g} {
 				if string(g.current.Load().encode()) != string(before.encode()) {
@@ -180,13 +180,13 @@ func TestFile_DamageDoesNotSpread(t *testing.T) {
 	}
 }
 
-func TestCheckOrdered_RefusesWhatCannotBeServed(t *testing.T) {
+func TestCheckOrdered_RejectsUnusableCertificates(t *testing.T) {
 	now := time.Now()
 	for what, chainAndKey := range map[string]string{
 		"no certificate": "<html>", "another name": issue(t, deadName, now, day), "no lifetime": issue(t, api, now, -day),
 	} {
 		if _, err := checkOrdered(api, chainAndKey); err == nil {
-			t.Errorf("a response with %s is accepted", what)
+			t.Errorf("checkOrdered accepted a response with %s, want an error", what)
 		}
 	}
 }

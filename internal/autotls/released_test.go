@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// A gateway of 0.13.0 got one certificate from Pebble, and wrote the file and the row in testdata. Don't write them again.
-func TestReleasedCertificates_OpenWhole(t *testing.T) {
+// The file and the row in testdata come from a 0.13.0 gateway that got one certificate from Pebble. Don't regenerate them.
+func TestCompatibility_ReadsCertificatesFromEarlierRelease(t *testing.T) {
 	const (
 		authority = "https://127.0.0.1:41545/dir"
 		storedAs  = "9bb1b7f534df716b"
@@ -39,7 +39,7 @@ func TestReleasedCertificates_OpenWhole(t *testing.T) {
 
 	for place, s := range map[string]state{"file": inFile, "row": inRow} {
 		if parseKey(s.Account.Key) == nil {
-			t.Errorf("the %s has no account, want that of the release", place)
+			t.Errorf("the %s has no account, want the one that 0.13.0 wrote", place)
 		}
 
 		certificate, err := parsePEM(s.Names["api.example.test"].PEM)

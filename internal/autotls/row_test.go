@@ -16,7 +16,7 @@ func secrets(texts ...string) (all [][]byte) {
 	return all
 }
 
-func TestRow_OpensOnlyWithASecretAndItsAuthority(t *testing.T) {
+func TestRow_DecryptsOnlyWithMatchingSecretAndCA(t *testing.T) {
 	const plain = "PRIVATE KEY"
 	value := row{directory: directory, secrets: secrets("old", "new")}.seal([]byte(plain))
 
@@ -36,7 +36,7 @@ func TestRow_OpensOnlyWithASecretAndItsAuthority(t *testing.T) {
 	}{
 		"the same secrets":  {row{nil, directory, secrets("new", "old")}, value, true, true},
 		"one of them":       {row{nil, directory, secrets("new")}, value, true, false},
-		"a further one":     {row{nil, directory, secrets("newer", "new", "old")}, value, true, false},
+		"an additional one": {row{nil, directory, secrets("newer", "new", "old")}, value, true, false},
 		"another secret":    {row{nil, directory, secrets("newer")}, value, false, false},
 		"another authority": {row{nil, directory + "/staging", secrets("old")}, value, false, false},
 		"a changed bit":     {row{nil, directory, secrets("old")}, tampered, false, false},
@@ -49,7 +49,7 @@ func TestRow_OpensOnlyWithASecretAndItsAuthority(t *testing.T) {
 	}
 }
 
-func (w *world) storedRow() []byte {
+func (w *simulation) storedRow() []byte {
 	rows, err := w.rows.Rows(w.t.Context(), listName, "")
 	if err != nil || len(rows) != 1 {
 		w.t.Fatalf("the store has %d rows, want one; error: %v", len(rows), err)
@@ -57,32 +57,32 @@ func (w *world) storedRow() []byte {
 	return rows[0].Value
 }
 
-func TestRow_IsWrittenOnlyForAChange(t *testing.T) {
-	inWorld(t, day, onlyAPI, func(w *world) {
+func TestRow_IsWrittenOnlyOnChange(t *testing.T) {
+	simulate(t, day, onlyAPI, func(w *simulation) {
 		g := w.start()
 		w.start()
-		w.pass(2 * validationTime)
+		w.advance(2 * validationTime)
 		before := w.storedRow()
-		w.pass(time.Hour)
+		w.advance(time.Hour)
 		if !bytes.Equal(w.storedRow(), before) {
-			t.Error("the row was written in an hour without a change")
+			t.Error("the row was rewritten during an hour in which nothing changed")
 		}
 
 		g.SetSecrets(secrets("second secret"))
-		w.pass(0)
+		w.advance(0)
 		if plain, _ := (row{nil, directory, w.secrets}).open(w.storedRow()); plain != nil {
 			t.Error("a secret that was removed still opens the row")
 		}
 	})
 }
 
-func TestState_KeepsTheLastCertificate(t *testing.T) {
+func TestState_MergeKeepsNewestCertificate(t *testing.T) {
 	now := time.Now()
 	older := state{Names: map[string]entry{api: {PEM: "older", Obtained: now, Changed: now.Add(time.Hour), Failures: 3}}}
 	newer := state{Names: map[string]entry{api: {PEM: "newer", Obtained: now.Add(time.Second), Changed: now.Add(time.Second)}}}
 	for _, merged := range []state{older.with(newer), newer.with(older)} {
 		if got := merged.Names[api].PEM; got != "newer" {
-			t.Errorf("a merge keeps the %s certificate", got)
+			t.Errorf("the merge kept the %s certificate, want the newer one", got)
 		}
 	}
 }

@@ -29,20 +29,20 @@ import (
 const (
 	directory   = "https://authority.test/directory"
 	api         = "api.example.test"
-	deadName    = "dead.example.test" // leads to no gateway
-	hangingName = "slow.example.test" // its orders never end
+	deadName    = "dead.example.test" // doesn't point to any gateway
+	hangingName = "slow.example.test" // orders for this name hang
 	day         = 24 * time.Hour
 )
 
-// world is gateways with a store and an authority.
-type world struct {
+// simulation is a set of gateways with a fake store and a fake certificate authority (CA).
+type simulation struct {
 	t       *testing.T
 	names   []string
 	secrets [][]byte
 
-	isBrief      bool          // true if gateways merge as often as real ones while they lack a certificate
-	storeTimeout time.Duration // the gateways' setting
-	storeLatency time.Duration // how long each call to the store takes
+	usesRealMergeRate bool          // if true, gateways that lack a certificate merge as often as real ones do
+	storeTimeout      time.Duration // the gateways' StoreTimeout
+	storeLatency      time.Duration // how long each call to the store takes
 
 	mu       sync.Mutex
 	random   *rand.Rand
@@ -52,15 +52,15 @@ type world struct {
 
 	// How the authority behaves.
 	lifetime        time.Duration
-	failure         func(context.Context) error // if it isn't nil, it ends every call
+	failure         func(context.Context) error // if set, every call fails with its result
 	refusesReplaces bool
 	refusedAccounts map[string]bool // by thumbprint
-	adviceInterval  time.Duration   // its Retry-After; 0 if the authority gives no advice
-	urgentBefore    time.Time       // it asks to replace older certificates at once
+	adviceInterval  time.Duration   // Retry-After for renewal advice, or 0 if the CA gives none
+	urgentBefore    time.Time       // the CA advises immediate renewal of certificates issued before this time
 
 	// What the authority has seen.
-	attempts  []*attempt
-	questions []time.Time // requests for advice
+	attempts       []*attempt
+	adviceRequests []time.Time // requests for advice
 }
 
 // attempt is an order, as the authority sees it.
@@ -71,55 +71,55 @@ type attempt struct {
 	isIssued     bool
 }
 
-// inWorld runs a test with a fake clock. The authority issues certificates with this lifetime.
-func inWorld(t *testing.T, lifetime time.Duration, names []string, test func(w *world)) {
+// simulate runs a test with a fake clock. The CA issues certificates with the given lifetime.
+func simulate(t *testing.T, lifetime time.Duration, names []string, test func(w *simulation)) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{
+		w := &simulation{
 			t: t, names: names, secrets: [][]byte{[]byte("first secret")}, random: rand.New(rand.NewPCG(1, 1)),
 			rows: lists.InMemory(), lifetime: lifetime, refusedAccounts: map[string]bool{},
 		}
-		defer func() { // before the folders are deleted
+		defer func() { // runs before the temporary directories are deleted
 			for _, g := range w.running() {
 				g.stop()
 			}
-			time.Sleep(time.Minute) // a last merge with a frozen store outlasts stop
+			time.Sleep(time.Minute) // with a frozen store, the final merge is still running when stop returns
 		}()
 		test(w)
 	})
 }
 
-// change changes the world while gateways are running.
-func (w *world) change(apply func()) {
+// change calls apply under the simulation's mutex, so it is safe while gateways are running.
+func (w *simulation) change(apply func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	apply()
 }
 
-// locked returns a value of the world while gateways are running.
-func locked[T any](w *world, read func() T) T {
+// locked returns the result of read, which it calls under the simulation's mutex.
+func locked[T any](w *simulation, read func() T) T {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return read()
 }
 
-func (w *world) pass(d time.Duration) {
+func (w *simulation) advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-func (w *world) running() []*node {
+func (w *simulation) running() []*node {
 	return locked(w, func() []*node { return slices.Clone(w.gateways) })
 }
 
-func (w *world) setStore(s storeState) { w.change(func() { w.store = s }) }
+func (w *simulation) setStore(s storeState) { w.change(func() { w.store = s }) }
 
-func (w *world) failWith(err error) {
+func (w *simulation) failWith(err error) {
 	w.change(func() { w.failure = func(context.Context) error { return err } })
 }
 
-func (w *world) endFailure() { w.change(func() { w.failure = nil }) }
+func (w *simulation) endFailure() { w.change(func() { w.failure = nil }) }
 
-func (w *world) attemptsFor(name string) (all []attempt) {
+func (w *simulation) attemptsFor(name string) (all []attempt) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, a := range w.attempts {
@@ -131,7 +131,7 @@ func (w *world) attemptsFor(name string) (all []attempt) {
 }
 
 // wantAttempts fails the test unless the authority has seen this many orders for a name.
-func (w *world) wantAttempts(when, name string, want int) {
+func (w *simulation) wantAttempts(when, name string, want int) {
 	w.t.Helper()
 	if got := len(w.attemptsFor(name)); got != want {
 		w.t.Errorf("%s, the authority has seen %d orders for %s, want %d", when, got, name, want)
@@ -147,7 +147,7 @@ func hang(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (w *world) order(ctx context.Context, request orderRequest) (chainAndKey string, err error) {
+func (w *simulation) order(ctx context.Context, request orderRequest) (chainAndKey string, err error) {
 	a := &attempt{orderRequest: request, began: time.Now()}
 	w.change(func() { w.attempts = append(w.attempts, a) })
 	defer w.change(func() {
@@ -162,8 +162,8 @@ func (w *world) order(ctx context.Context, request orderRequest) (chainAndKey st
 	return issue(w.t, request.name, time.Now(), locked(w, func() time.Duration { return w.lifetime })), nil
 }
 
-// validate sends a challenge to any gateway, as a load balancer would.
-func (w *world) validate(ctx context.Context, request orderRequest) error {
+// validate sends a challenge to a random gateway, as a load balancer would.
+func (w *simulation) validate(ctx context.Context, request orderRequest) error {
 	if fail := locked(w, func() func(context.Context) error { return w.failure }); fail != nil {
 		return fail(ctx)
 	}
@@ -196,15 +196,15 @@ func (w *world) validate(ctx context.Context, request orderRequest) error {
 
 const validationTime = 5 * time.Second
 
-func (w *world) advise(ctx context.Context, leaf *x509.Certificate) (advice, error) {
+func (w *simulation) advise(ctx context.Context, leaf *x509.Certificate) (advice, error) {
 	w.mu.Lock()
-	w.questions = append(w.questions, time.Now())
+	w.adviceRequests = append(w.adviceRequests, time.Now())
 	fail := w.failure
 	interval := w.adviceInterval
 	isUrgent := leaf.NotBefore.Before(w.urgentBefore)
 	w.mu.Unlock()
 
-	at := leaf.NotAfter.Add(-time.Minute) // later than the gateway's own time
+	at := leaf.NotAfter.Add(-time.Minute) // later than the gateway would renew on its own
 	switch {
 	case fail != nil:
 		return advice{}, fail(ctx)
@@ -249,9 +249,9 @@ const (
 type link struct {
 	lists.Storage // only Get and Swap are used
 
-	world     *world
-	isCut     atomic.Bool
-	isDistant atomic.Bool // true if it loses every race for a claim
+	simulation *simulation
+	isCut      atomic.Bool
+	isDistant  atomic.Bool // true if it loses every race for a claim
 }
 
 func (l *link) reach(ctx context.Context) (lists.Storage, storeState, error) {
@@ -259,12 +259,12 @@ func (l *link) reach(ctx context.Context) (lists.Storage, storeState, error) {
 		time.Sleep(50 * time.Millisecond)
 	}
 
-	if latency := locked(l.world, func() time.Duration { return l.world.storeLatency }); latency > 0 && !wait.Sleep(ctx, latency) {
+	if latency := locked(l.simulation, func() time.Duration { return l.simulation.storeLatency }); latency > 0 && !wait.Sleep(ctx, latency) {
 		return nil, storeWorks, ctx.Err()
 	}
 
-	rows := locked(l.world, func() lists.Storage { return l.world.rows })
-	state := locked(l.world, func() storeState { return l.world.store })
+	rows := locked(l.simulation, func() lists.Storage { return l.simulation.rows })
+	state := locked(l.simulation, func() storeState { return l.simulation.store })
 	switch {
 	case state == storeIsDown || l.isCut.Load():
 		return nil, state, errRefused
@@ -303,16 +303,16 @@ func (l *link) Swap(ctx context.Context, list string, perGroup int, changes []li
 type node struct {
 	*Manager
 
-	world *world
-	link  *link
-	end   func(deadline time.Time)
+	simulation *simulation
+	link       *link
+	end        func(deadline time.Time)
 
 	isFirewalled atomic.Bool // true if its orders don't reach the authority
 }
 
-// ownAuthority is the authority, as one gateway reaches it.
+// ownAuthority is one gateway's connection to the CA, which a firewall may block.
 type ownAuthority struct {
-	*world
+	*simulation
 	gateway *node
 }
 
@@ -320,27 +320,27 @@ func (a ownAuthority) order(ctx context.Context, request orderRequest) (string, 
 	if a.gateway.isFirewalled.Load() {
 		return "", errRefused
 	}
-	return a.world.order(ctx, request)
+	return a.simulation.order(ctx, request)
 }
 
-// firewallNearest lets the first gateway win every race for a claim, and fail every order. It undoes that for false.
-func (w *world) firewallNearest(isOn bool) {
+// firewallNearest makes the first gateway win every race for a claim but fail every order. Passing false undoes this.
+func (w *simulation) firewallNearest(isOn bool) {
 	for i, g := range w.running() {
 		g.isFirewalled.Store(isOn && i == 0)
 		g.link.isDistant.Store(isOn && i > 0)
 	}
 }
 
-// start starts a gateway with an empty folder.
-func (w *world) start() *node { return w.startIn(w.t.TempDir()) }
+// start starts a gateway with an empty certificate directory.
+func (w *simulation) start() *node { return w.startIn(w.t.TempDir()) }
 
-func (w *world) startIn(folder string) *node {
-	g := &node{world: w, link: &link{world: w}}
+func (w *simulation) startIn(dir string) *node {
+	g := &node{simulation: w, link: &link{simulation: w}}
 	g.Manager = New(Config{
-		Names: w.names, Directory: directory, Folder: folder, Secrets: w.secrets, StoreTimeout: w.storeTimeout, Logger: slog.New(slog.DiscardHandler),
+		Names: w.names, Directory: directory, Folder: dir, Secrets: w.secrets, StoreTimeout: w.storeTimeout, Logger: slog.New(slog.DiscardHandler),
 	})
 	g.authority = ownAuthority{w, g}
-	if !w.isBrief { // days without a certificate would take minutes with a merge in each second
+	if !w.usesRealMergeRate { // merging every second, it would take minutes to simulate days without a certificate
 		g.urgentInterval = mergeInterval
 	}
 	g.end = g.Start(g.link)
@@ -349,27 +349,27 @@ func (w *world) startIn(folder string) *node {
 }
 
 func (g *node) stop() {
-	w := g.world
+	w := g.simulation
 	w.change(func() { w.gateways = slices.DeleteFunc(w.gateways, func(other *node) bool { return other == g }) })
 	g.end(time.Now().Add(w.storeTimeout))
 }
 
 func (g *node) restart() *node {
 	g.stop()
-	return g.world.startIn(g.config.Folder)
+	return g.simulation.startIn(g.config.Folder)
 }
 
-// crash stops a gateway so that neither the store nor the disk learns of it, and returns its folder.
-func (g *node) crash() (folder string) {
+// crash stops a gateway without letting it update the store or its files, and returns a copy of its directory.
+func (g *node) crash() (dir string) {
 	synctest.Wait()
-	folder = g.world.t.TempDir()
-	if err := os.CopyFS(folder, os.DirFS(g.config.Folder)); err != nil {
-		g.world.t.Fatal(err)
+	dir = g.simulation.t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(g.config.Folder)); err != nil {
+		g.simulation.t.Fatal(err)
 	}
 
 	g.link.isCut.Store(true)
 	g.stop()
-	return folder
+	return dir
 }
 
 // served returns the certificate that a client gets for a name, or nil if the client would refuse it.
@@ -381,7 +381,7 @@ func (g *node) served(name string) *x509.Certificate {
 	return certificate.Leaf
 }
 
-// notObtained returns the details of the problem certificate_not_obtained about a subject, or "".
+// notObtained returns the details of the certificate_not_obtained problem for a subject, or "" if there is none.
 func (g *node) notObtained(subject string) string {
 	for _, p := range g.Problems() {
 		if p.Kind() == health.CertificateNotObtained && p.Subject == subject {
