@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestStaleMount_IsOnlyAMountedFileThatWasReplaced(t *testing.T) {
+func TestStaleMount_DetectsOnlyReplacedMountedFiles(t *testing.T) {
 	if !testkit.InMountNamespace(t) {
 		return
 	}
@@ -34,7 +34,7 @@ func TestStaleMount_IsOnlyAMountedFileThatWasReplaced(t *testing.T) {
 		fmt.Sprint("/proc/self/fd/", opened.Fd()): false,
 	} {
 		if got := IsStaleMount(path); got != want {
-			t.Errorf("after the host has replaced its file, %q is stale: got %t, want %t", path, got, want)
+			t.Errorf("after the host replaced its file, IsStaleMount(%q): got %t, want %t", path, got, want)
 		}
 	}
 }

@@ -23,24 +23,24 @@ func TestRead_Errors(t *testing.T) {
 		large:       "read " + large + ": larger than 64 MiB",
 	} {
 		if content, err := Read(path); err == nil || err.Error() != want || content != nil {
-			t.Errorf("Read: %d bytes, %v; want %s", len(content), err, want)
+			t.Errorf("Read: got %d bytes and error %v, want error %s", len(content), err, want)
 		}
 		if f, err := Follow(slog.Default(), "file", []string{path}, nil); err == nil || err.Error() != want || f != nil {
-			t.Errorf("Follow: %v; want %s", err, want)
+			t.Errorf("Follow: got error %v, want %s", err, want)
 		}
 	}
 }
 
-func TestWithUserID_AddsTheUserOnlyToADeniedPermission(t *testing.T) {
+func TestWithUserID_AnnotatesOnlyPermissionErrors(t *testing.T) {
 	denied := WithUserID(&fs.PathError{Op: "open", Path: "secret", Err: syscall.EACCES})
 	want := fmt.Sprintf("open secret: permission denied (this process runs as user %d)", os.Geteuid())
 	if denied.Error() != want || !errors.Is(denied, fs.ErrPermission) {
-		t.Errorf("got %q, want %q, which is still fs.ErrPermission", denied, want)
+		t.Errorf("WithUserID(EACCES): got %q, want %q wrapping fs.ErrPermission", denied, want)
 	}
 
 	for _, other := range []error{nil, syscall.ENOENT} {
 		if got := WithUserID(other); fmt.Sprint(got) != fmt.Sprint(other) {
-			t.Errorf("got %v, want %v as it is", got, other)
+			t.Errorf("WithUserID: got %v, want %v unchanged", got, other)
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// followed records what apply got. Content that begins with "bad" is rejected.
+// followed records the contents that Follow applies. It rejects content that begins with "bad".
 type followed struct {
 	*Files
 
@@ -60,7 +60,7 @@ func (f *followed) wantApplied(t *testing.T, want ...string) {
 	}
 }
 
-// sleep lets d pass, and the poll at its end finish.
+// sleep advances the clock by d and waits for any poll that is due to finish.
 func sleep(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
@@ -80,7 +80,7 @@ func replace(path, text string) error {
 	return errors.Join(write(path+".new", text), os.Rename(path+".new", path))
 }
 
-// relink replaces a symbolic link in one step.
+// relink replaces a symbolic link atomically.
 func relink(target, link string) error {
 	return errors.Join(os.Symlink(target, link+".new"), os.Rename(link+".new", link))
 }
@@ -133,7 +133,7 @@ func TestFollow_IgnoresSameContent(t *testing.T) {
 		sleep(5 * interval)
 		f.wantApplied(t, "1")
 		if f.Status() != before || log.String() != "" {
-			t.Errorf("status %+v, log %s", f.Status(), log)
+			t.Errorf("after rewriting the same content: got status %+v and log %q, want the same status and an empty log", f.Status(), log)
 		}
 	})
 }
@@ -178,13 +178,13 @@ func TestFollow_KeepsLastGoodVersion(t *testing.T) {
 			func() error { return write(path, "bad 2") },
 		} {
 			must(t, spoil())
-			sleep(5 * interval) // more polls must not log more
+			sleep(5 * interval) // later polls must not log the failure again
 			s := f.Status()
 			if s.Failures != i+1 || s.LastError == "" || !s.LastAttemptAt.After(loaded.LastAttemptAt) || s.LoadedAt != loaded.LoadedAt {
-				t.Errorf("status %+v", s)
+				t.Errorf("after bad version %d: got status %+v, want one failure per bad version, an error, a later attempt and the same LoadedAt", i+1, s)
 			}
 			if got := log.Count("level=ERROR", "policy rejected; keeping the last good version", path); got != i+1 {
-				t.Errorf("%d log records about %d rejected versions:\n%s", got, i+1, log)
+				t.Errorf("got %d log records about rejected versions, want %d:\n%s", got, i+1, log)
 			}
 		}
 
@@ -192,13 +192,13 @@ func TestFollow_KeepsLastGoodVersion(t *testing.T) {
 		sleep(2 * interval)
 		f.wantApplied(t, "good")
 		if s := f.Status(); s.LastError != "" || s.Reloads != 0 {
-			t.Errorf("after the old content is back: %+v", s)
+			t.Errorf("after restoring the old content: got status %+v, want no error and no reloads", s)
 		}
 		must(t, write(path, "better"))
 		sleep(2 * interval)
 		f.wantApplied(t, "good", "better")
 		if s := f.Status(); s.Reloads != 1 || !s.LoadedAt.After(loaded.LoadedAt) {
-			t.Errorf("after a new version: %+v", s)
+			t.Errorf("after a new version: got status %+v, want 1 reload and a later LoadedAt", s)
 		}
 	})
 }
@@ -227,7 +227,7 @@ func TestFiles_Reload(t *testing.T) {
 		t.Errorf("applied %q, want %q", got, want)
 	}
 	if s := f.Status(); s.Reloads != 2 || s.Failures != 2 || log.Count("rejected") != 2 || log.Count("unchanged") != 2 {
-		t.Errorf("status %+v, log %s", s, log)
+		t.Errorf("after six reloads: got status %+v, want 2 successful, 2 rejected and 2 unchanged; log:\n%s", s, log)
 	}
 }
 
@@ -261,6 +261,6 @@ func TestFiles_ConcurrentUse(t *testing.T) {
 	f.Reload()
 	must(t, f.Close())
 	if last := f.applied[len(f.applied)-1]; last != "49" || f.Status().Failures > 0 || f.Status().Reloads != len(f.applied)-1 {
-		t.Errorf("applied %q, status %+v", f.applied, f.Status())
+		t.Errorf("after concurrent reloads: applied %q with status %+v, want 49 last, no failures and one reload per change", f.applied, f.Status())
 	}
 }
