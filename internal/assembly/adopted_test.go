@@ -26,7 +26,7 @@ func (unreadableRegistry) Read(context.Context, changes.Query, func(changes.Chan
 func (unreadableRegistry) Reconnect(changes.Connections) {}
 func (unreadableRegistry) Close() error                  { return nil }
 
-func TestAdoptedKeys_Get503UntilRegistryIsLoaded(t *testing.T) {
+func TestAdoptedKeys_Get503BeforeRegistryIsLoaded(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "content") }))
 	t.Cleanup(api.Close)

@@ -254,7 +254,7 @@ func TestCredits_DisconnectedClientPaysForResponse(t *testing.T) {
 
 func TestCredits_AbandonedRequestsHoldAtMostAQuarterOfSlots(t *testing.T) {
 	t.Parallel()
-	for slots, share := range map[int]int{2: 1, 11: 2} {
+	for slots, share := range map[int]int{2: 1, 11: 2} { // a quarter, rounded down, but at least one
 		t.Run(fmt.Sprint(slots), func(t *testing.T) {
 			t.Parallel()
 			arrived, respond := make(chan struct{}), make(chan struct{})

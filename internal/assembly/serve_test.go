@@ -35,11 +35,11 @@ func TestShutdown_KeepsPortOpenIfLeaseWasGrantedOrRenewedInLastMinute(t *testing
 
 			time.Sleep(59 * time.Second)
 			if !g.hasHolders() {
-				t.Errorf("59 seconds after %v, a shutdown would close the port at once, want it kept open", op)
+				t.Errorf("59 seconds after %v, a shutdown would close the port immediately, want it kept open", op)
 			}
 			time.Sleep(2 * time.Second)
 			if g.hasHolders() {
-				t.Errorf("61 seconds after %v, a shutdown would keep the port open, want it closed at once", op)
+				t.Errorf("61 seconds after %v, a shutdown would keep the port open, want it closed immediately", op)
 			}
 		}
 	})

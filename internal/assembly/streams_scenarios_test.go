@@ -21,8 +21,8 @@ import (
 type streamKind string
 
 const (
-	subscription streamKind = "subscription" // an event stream in response to a GET
-	postResponse streamKind = "answer"       // an event stream in response to a POST
+	subscription streamKind = "subscription"  // an event stream in response to a GET
+	postResponse streamKind = "POST response" // an event stream in response to a POST
 	ndjson       streamKind = "NDJSON"
 	download     streamKind = "download" // it has a Content-Length
 	webSocket    streamKind = "WebSocket"
@@ -65,7 +65,7 @@ type streamScenario struct {
 	pricing pricing
 	pause   time.Duration // before the first part, and again after it
 	parts   []string
-	ending  string // the final part, sent only if the API finishes the stream
+	ending  string // the final part, sent only if the API runs to completion
 	tokens  int    // output tokens for the whole stream
 
 	disconnected chan struct{} // closed when the client has disconnected

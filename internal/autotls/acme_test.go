@@ -130,7 +130,7 @@ func TestACME_UsesRenewalAdviceIfAvailable(t *testing.T) {
 
 		a.mu.Lock()
 		if (a.replaces != "") != givesAdvice {
-			t.Errorf("CA gives advice: %v; the renewal has replaces=%q, want it set only if the CA gives advice", givesAdvice, a.replaces)
+			t.Errorf("CA gives advice: %v; the renewal has replaces=%q, want it set if and only if the CA gives advice", givesAdvice, a.replaces)
 		}
 		a.mu.Unlock()
 

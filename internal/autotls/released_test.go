@@ -11,7 +11,7 @@ import (
 )
 
 // The file and the row in testdata come from a 0.13.0 gateway that got one certificate from Pebble. Don't regenerate them.
-func TestCompatibility_ReadsCertificatesFromEarlierRelease(t *testing.T) {
+func TestReleasedCertificates_AreStillReadable(t *testing.T) {
 	const (
 		authority = "https://127.0.0.1:41545/dir"
 		storedAs  = "9bb1b7f534df716b"

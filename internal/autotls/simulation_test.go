@@ -60,7 +60,7 @@ type simulation struct {
 
 	// What the authority has seen.
 	attempts       []*attempt
-	adviceRequests []time.Time // requests for advice
+	adviceRequests []time.Time // when gateways asked for renewal advice
 }
 
 // attempt is an order, as the authority sees it.
