@@ -30,7 +30,7 @@ func (g failingRenewals) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), nil
 }
 
-func TestRun_NamesTheClockOnlyIfItJumped(t *testing.T) {
+func TestRun_MentionsClockOnlyIfItJumped(t *testing.T) {
 	const clock = "its clock was changed"
 	for name, test := range map[string]struct {
 		status int
@@ -55,7 +55,7 @@ func TestRun_NamesTheClockOnlyIfItJumped(t *testing.T) {
 				r := &lockedRun{Options: Options{TTL: 30 * time.Second, Grace: 14 * time.Second}, stderr: &p.stderr, holder: p}
 				c := command{lockedRun: r, lease: lease, started: time.Now()}
 
-				// The client's clock can't be set from here. To the command, a jump looks like a long gap between two checks.
+				// This test can't set the client's clock, so it simulates a jump with a long gap between two lease checks.
 				gap := 100 * time.Millisecond
 				if test.jumps {
 					gap = 16 * time.Second

@@ -15,11 +15,11 @@ import (
 	locks "github.com/project-locks/gateway/clients/go"
 )
 
-// outage plays a gateway that fails from the first renewal on, which is the worst moment, and a command that runs until
-// it's stopped.
+// outage simulates a gateway that starts failing at the first renewal, which is the worst case. It also acts as a
+// command that runs until it's stopped.
 type outage struct {
 	player
-	status   int // of the renewals
+	status   int // response status for renewals
 	began    atomic.Pointer[time.Time]
 	survived time.Duration
 	exited   chan int
@@ -42,7 +42,7 @@ func (o *outage) Terminate() {
 	o.exited <- 0
 }
 
-// runIntoOutage returns how long the command has run after the first failed renewal, and what gateway run has printed.
+// runIntoOutage returns how long the command kept running after the first failed renewal, and what gateway run printed.
 func runIntoOutage(t *testing.T, options Options, status int) (survived time.Duration, said string) {
 	options.Name = "report"
 	options.Holder = "cron-2"
@@ -61,8 +61,9 @@ func runIntoOutage(t *testing.T, options Options, status int) (survived time.Dur
 	return survived, said
 }
 
-// Without a grace period, gateway run has the timing of the Go client. The conformance suite holds the other clients to that.
-func TestOutage_ManualAndMessageHaveTheRealTiming(t *testing.T) {
+// Without a grace period, gateway run has the same timing as the Go client. The conformance suite checks that the other
+// clients match it.
+func TestOutage_DocumentedSurvivalTimesAreAccurate(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../../../docs/guarantees-locks.md")
 	if err != nil {
@@ -75,35 +76,36 @@ func TestOutage_ManualAndMessageHaveTheRealTiming(t *testing.T) {
 		row := fmt.Sprintf("| %g s |", ttl.Seconds())
 
 		for _, o := range []Options{command, library} {
-			promised := o.survivableOutage()
-			row += fmt.Sprintf(" %g s |", promised.Seconds())
-			checkWorstCase(t, o, promised)
+			guaranteed := o.survivableOutage()
+			row += fmt.Sprintf(" %g s |", guaranteed.Seconds())
+			checkWorstCase(t, o, guaranteed)
 		}
 
 		if !strings.Contains(string(page), row) {
 			t.Errorf("guarantees-locks.md lacks the row %q", row)
 		}
 		if got := command.survivableOutage(); ttl >= 15*time.Second && got < ttl*40/100 {
-			t.Errorf("a TTL of %v survives %v, want the 40%% that the manual and gateway check name", ttl, got)
+			t.Errorf("a TTL of %v survives %v, want the 40%% that the manual and gateway check state", ttl, got)
 		}
 	}
 }
 
-// checkWorstCase repeats an outage until the client's jitter comes close to the promised time. No run may stay below it.
-func checkWorstCase(t *testing.T, o Options, promised time.Duration) {
+// checkWorstCase checks that the command survives an outage for at least the guaranteed time. Renewals are jittered, so
+// it repeats the outage until one run comes close to that time.
+func checkWorstCase(t *testing.T, o Options, guaranteed time.Duration) {
 	t.Helper()
 	tolerance := 200*time.Millisecond + o.TTL/100
 
 	for range 500 {
 		survived, _ := runIntoOutage(t, o, http.StatusServiceUnavailable)
-		if survived < promised {
-			t.Errorf("TTL %v, grace %v: the command was stopped after %v, want at least %v", o.TTL, o.Grace, survived, promised)
+		if survived < guaranteed {
+			t.Errorf("TTL %v, grace %v: the command was stopped after %v, want at least %v", o.TTL, o.Grace, survived, guaranteed)
 		}
-		if survived <= promised+tolerance {
+		if survived <= guaranteed+tolerance {
 			return
 		}
 	}
-	t.Errorf("TTL %v, grace %v: every run has survived much more than %v, want that to be the worst case", o.TTL, o.Grace, promised)
+	t.Errorf("TTL %v, grace %v: every run survived much more than %v, want that to be the worst case", o.TTL, o.Grace, guaranteed)
 }
 
 func TestOutage_AdvisesALongerTTLUnlessRenewalsAreRefused(t *testing.T) {

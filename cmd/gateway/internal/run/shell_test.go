@@ -9,20 +9,20 @@ import (
 	"testing"
 )
 
-// installPrograms makes these the only programs in the PATH.
-func installPrograms(t *testing.T, names ...string) (folder string) {
+// installPrograms creates stub programs in a temporary directory and makes it the only entry in PATH.
+func installPrograms(t *testing.T, names ...string) (dir string) {
 	t.Helper()
-	folder = t.TempDir()
-	t.Setenv("PATH", folder)
+	dir = t.TempDir()
+	t.Setenv("PATH", dir)
 	for _, name := range names {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte("#!/bin/sh\n"), 0o700); err != nil { //nolint:gosec // a program
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"), 0o700); err != nil { //nolint:gosec // must be executable
 			t.Fatal(err)
 		}
 	}
-	return folder
+	return dir
 }
 
-func TestCheckCommand_ShowsTheLineWithAShell(t *testing.T) {
+func TestCheckCommand_SuggestsShellForShellSyntax(t *testing.T) {
 	installPrograms(t, "cd", "umask", "ulimit")
 	for want, command := range map[string][]string{
 		`sh -c 'cd /app && COMMAND'`:            {"cd", "/app"},
@@ -46,18 +46,18 @@ func TestCheckCommand_ShowsTheLineWithAShell(t *testing.T) {
 	}
 }
 
-func TestCheckCommand_AllowsProgramsThatCanDoSomething(t *testing.T) {
-	folder := installPrograms(t, "cd", "umask", "ulimit", "command", "read", "export", "my job", "a=b")
+func TestCheckCommand_AllowsRealProgramsThatResembleShellSyntax(t *testing.T) {
+	dir := installPrograms(t, "cd", "umask", "ulimit", "command", "read", "export", "my job", "a=b")
 	for _, command := range [][]string{
-		{folder + "/cd", "production"}, {"umask"}, {"ulimit", "-n"}, {"command", "./job"}, {"read"}, {"export", "orders"}, {"my job"}, {"a=b"},
+		{dir + "/cd", "production"}, {"umask"}, {"ulimit", "-n"}, {"command", "./job"}, {"read"}, {"export", "orders"}, {"my job"}, {"a=b"},
 	} {
 		if text, code := (Options{Command: command}).checkCommand(); code != 0 {
-			t.Errorf("%q is refused: %s", command, text)
+			t.Errorf("checkCommand(%q): got the error %s, want none", command, text)
 		}
 	}
 }
 
-func TestCommandWarning_ShowsATestWithAShell(t *testing.T) {
+func TestCommandWarning_SuggestsShellForConditionCommands(t *testing.T) {
 	for want, command := range map[string][]string{
 		`sh -c 'test ... && COMMAND'`:          {"test", "-n", "s3cret"},
 		`sh -c '[ ... ] && COMMAND'`:           {"[", "-x", "/usr/bin/job", "]"},
@@ -82,6 +82,6 @@ func TestCommandWarning_ShowsATestWithAShell(t *testing.T) {
 func TestCheckCommand_HasNoHintForAMissingProgram(t *testing.T) {
 	installPrograms(t)
 	if text, _ := (Options{Command: []string{"./report.sh", "a b"}}).checkCommand(); text != "./report.sh: command not found" {
-		t.Errorf("got %q, want only that the command wasn't found", text)
+		t.Errorf("checkCommand: got %q, want a plain command-not-found error", text)
 	}
 }

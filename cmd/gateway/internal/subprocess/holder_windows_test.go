@@ -14,10 +14,10 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// patience is how long a test waits for a process to end.
-const patience = time.Minute
+// exitTimeout is how long a test waits for a process to exit.
+const exitTimeout = time.Minute
 
-// TestMain lets the test binary play a chain of processes, in which each one starts the next.
+// TestMain lets the test binary act as a chain of processes, each of which starts the next.
 func TestMain(m *testing.M) {
 	if len(os.Args) < 3 || os.Args[1] != "play" {
 		os.Exit(m.Run())
@@ -28,8 +28,8 @@ func TestMain(m *testing.M) {
 }
 
 func chain(roles ...string) *exec.Cmd {
-	program, _ := os.Executable()                                                                        // starting it reports a failure
-	command := exec.CommandContext(context.Background(), program, append([]string{"play"}, roles...)...) //nolint:gosec // this test
+	program, _ := os.Executable()                                                                        // a failure shows up in Start
+	command := exec.CommandContext(context.Background(), program, append([]string{"play"}, roles...)...) //nolint:gosec // the test binary
 	command.Stderr = os.Stderr
 	return command
 }
@@ -54,11 +54,11 @@ func play(role string, rest []string) error {
 	}
 
 	fmt.Println(os.Getpid())
-	time.Sleep(3 * patience)
+	time.Sleep(3 * exitTimeout)
 	return nil
 }
 
-// hold acts like gateway run. The end of its input stands for a timeout.
+// hold acts like gateway run. Closing its stdin simulates a timeout.
 func hold(args []string) error {
 	h, ctx := Attach(context.Background(), 0)
 	exited, err := h.Start(ctx, args, os.Environ())
@@ -78,13 +78,13 @@ func hold(args []string) error {
 	return nil
 }
 
-// scene is a holder whose command has started a worker.
-type scene struct {
+// scenario is a running lock holder whose command has started a worker.
+type scenario struct {
 	holder, worker windows.Handle
 	timeOut        func() error
 }
 
-func startScene(t *testing.T, role string) scene {
+func startScenario(t *testing.T, role string) scenario {
 	t.Helper()
 	holder := chain("holder", role, "worker")
 	input, _ := holder.StdinPipe() // these fail only if they're called twice
@@ -93,7 +93,7 @@ func startScene(t *testing.T, role string) scene {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = holder.Wait() })
-	s := scene{holder: openProcess(t, holder.Process.Pid), timeOut: input.Close}
+	s := scenario{holder: openProcess(t, holder.Process.Pid), timeOut: input.Close}
 
 	var pid int
 	if _, err := fmt.Fscan(output, &pid); err != nil {
@@ -103,10 +103,10 @@ func startScene(t *testing.T, role string) scene {
 	return s
 }
 
-// openProcess also kills the process after the test.
+// openProcess returns a handle to a process and kills the process when the test ends.
 func openProcess(t *testing.T, pid int) windows.Handle {
 	t.Helper()
-	process, err := windows.OpenProcess(windows.SYNCHRONIZE|windows.PROCESS_TERMINATE, false, uint32(pid)) //nolint:gosec // an id fits
+	process, err := windows.OpenProcess(windows.SYNCHRONIZE|windows.PROCESS_TERMINATE, false, uint32(pid)) //nolint:gosec // a PID fits in 32 bits
 	if err != nil {
 		t.Fatalf("opening process %d: %v", pid, err)
 	}
@@ -126,17 +126,17 @@ func endsWithin(process windows.Handle, limit time.Duration) bool {
 }
 
 func TestHolder_StopsTheCommandsChildren(t *testing.T) {
-	for name, stop := range map[string]func(scene){
-		"killed":    func(s scene) { kill(s.holder) },
-		"timed out": func(s scene) { _ = s.timeOut() },
+	for name, stop := range map[string]func(scenario){
+		"killed":    func(s scenario) { kill(s.holder) },
+		"timed out": func(s scenario) { _ = s.timeOut() },
 	} {
 		for _, role := range []string{"parent", "launcher", "background"} {
 			t.Run(name+"/"+role, func(t *testing.T) {
 				t.Parallel()
-				s := startScene(t, role)
+				s := startScenario(t, role)
 
 				stop(s)
-				if !endsWithin(s.worker, patience) || !endsWithin(s.holder, patience) {
+				if !endsWithin(s.worker, exitTimeout) || !endsWithin(s.holder, exitTimeout) {
 					t.Error("the worker or the holder is still running, want both to end")
 				}
 			})
@@ -145,20 +145,20 @@ func TestHolder_StopsTheCommandsChildren(t *testing.T) {
 }
 
 func TestHolder_WaitsForABackgroundProcess(t *testing.T) {
-	s := startScene(t, "background")
+	s := startScenario(t, "background")
 	if endsWithin(s.holder, time.Second) {
 		t.Fatal("the holder ended with its command, want it to wait for the worker")
 	}
 
 	kill(s.worker)
-	if !endsWithin(s.holder, patience) {
+	if !endsWithin(s.holder, exitTimeout) {
 		t.Error("the holder is still running, want it to end with the worker")
 	}
 }
 
 func TestHolder_LeavesADaemonRunning(t *testing.T) {
-	s := startScene(t, "daemonize")
-	if !endsWithin(s.holder, patience) {
+	s := startScenario(t, "daemonize")
+	if !endsWithin(s.holder, exitTimeout) {
 		t.Fatal("the holder waits for a daemon, want it to end with its command")
 	}
 	if endsWithin(s.worker, time.Second) {
