@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestExpiry_AcceptsADateThatMeansOneDay(t *testing.T) {
+func TestExpiry_AcceptsUnambiguousDates(t *testing.T) {
 	for want, texts := range map[string][]string{
 		"2030-01-31T00:00:00Z": {
 			"2030-01-31", "2030/1/31", "2030. 01. 31.", "31.01.2030", "31/1/2030", "1/31/2030", "31 Jan 2030", "31-JAN-2030",
@@ -28,7 +28,7 @@ func TestExpiry_AcceptsADateThatMeansOneDay(t *testing.T) {
 	}
 }
 
-func TestExpiry_NeverGuesses(t *testing.T) {
+func TestExpiry_RejectsAmbiguousAndInvalidDates(t *testing.T) {
 	for want, texts := range map[error][]string{
 		errAmbiguous: {"01/02/2030", "1.2.2030", "12-11-2030 13:00"},
 		errTooEarly:  {"01/01/1970", "30.12.1899", "0001-01-01"},
