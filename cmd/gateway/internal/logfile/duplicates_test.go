@@ -11,7 +11,7 @@ import (
 
 var start = time.Date(2026, 12, 17, 2, 0, 0, 0, time.UTC)
 
-func TestDuplicateCounter_IgnoresRetriesAndSecondLines(t *testing.T) {
+func TestDuplicateCounter_CountsOnlyIdenticalEvents(t *testing.T) {
 	events := []audit.Event{
 		{RequestID: "a", Time: start, Status: 200, DurationMS: 5},
 		{RequestID: "a", Time: start.Add(1), Status: 200, DurationMS: 5},
@@ -27,12 +27,12 @@ func TestDuplicateCounter_IgnoresRetriesAndSecondLines(t *testing.T) {
 			d.Add(&e)
 		}
 		if got, isEstimate := d.Count(); got != int64(pass*len(events)) || isEstimate {
-			t.Errorf("after pass %d: %d copies (estimate: %v), want exactly %d", pass+1, got, isEstimate, pass*len(events))
+			t.Errorf("after pass %d: got %d duplicates (estimate: %v), want exactly %d", pass+1, got, isEstimate, pass*len(events))
 		}
 	}
 }
 
-func TestDuplicateCounter_FindsADistantOverlapInABoundedSample(t *testing.T) {
+func TestDuplicateCounter_EstimatesDuplicatesWithBoundedMemory(t *testing.T) {
 	var d DuplicateCounter
 	add := func(events int) {
 		for i := range events {
@@ -42,11 +42,11 @@ func TestDuplicateCounter_FindsADistantOverlapInABoundedSample(t *testing.T) {
 
 	add(3 * maxSample)
 	if got, _ := d.Count(); got != 0 || len(d.sample) > maxSample {
-		t.Errorf("different events gave %d copies and a sample of %d, want 0 and at most %d", got, len(d.sample), maxSample)
+		t.Errorf("distinct events: got %d duplicates and a sample of %d, want 0 and at most %d", got, len(d.sample), maxSample)
 	}
 
 	add(2000)
 	if got, isEstimate := d.Count(); got < 1700 || got > 2300 || !isEstimate {
-		t.Errorf("the first 2,000 events again gave %d copies (estimate: %v), want an estimate of about 2,000", got, isEstimate)
+		t.Errorf("repeating the first 2,000 events: got %d duplicates (estimate: %v), want an estimate of about 2,000", got, isEstimate)
 	}
 }
