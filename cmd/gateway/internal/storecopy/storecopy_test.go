@@ -23,7 +23,7 @@ import (
 
 var project = uuid.New()
 
-// testStore is a local store with faults that tests can add.
+// testStore is a local store into which tests can inject faults.
 type testStore struct {
 	*boltstore.Store
 	t            *testing.T
@@ -70,7 +70,7 @@ func (s *testStore) content() store.Snapshot {
 
 func TestCopy_CanBeRepeatedAfterAFailure(t *testing.T) {
 	from, to, want := newStore(t), newStore(t), store.NewSnapshot()
-	for i := range 1500 { // more than one part of each kind
+	for i := range 1500 { // enough that leases and fencing counters each take several imports
 		want.Fences[uuid.New()], want.Fences[project] = int64(i+1), 7
 		want.Leases[store.LockID{Project: project, Key: strconv.Itoa(i)}] = storetest.Held(storetest.T)
 	}
@@ -85,11 +85,11 @@ func TestCopy_CanBeRepeatedAfterAFailure(t *testing.T) {
 		return nil
 	}
 	if _, err := storecopy.Copy(t.Context(), from, to, io.Discard); !errors.Is(err, store.ErrFull) {
-		t.Fatalf("error %v, want %v", err, store.ErrFull)
+		t.Fatalf("copying to a full store: got error %v, want %v", err, store.ErrFull)
 	}
 	for range 2 {
 		if totals, err := storecopy.Copy(t.Context(), from, to, io.Discard); err != nil || totals != (storecopy.Totals{Leases: 1500, Projects: 1501}) {
-			t.Fatalf("copied %+v, %v", totals, err)
+			t.Fatalf("repeating the copy: got %+v, %v; want 1500 leases and 1501 projects", totals, err)
 		}
 		if got := to.content(); !maps.Equal(got.Leases, want.Leases) || !maps.Equal(got.Fences, want.Fences) {
 			t.Fatal("the target differs from the source")
@@ -97,7 +97,7 @@ func TestCopy_CanBeRepeatedAfterAFailure(t *testing.T) {
 	}
 }
 
-func TestCopy_NamesWhatIsWrong(t *testing.T) {
+func TestCopy_ExplainsWhyItFailed(t *testing.T) {
 	during := func(to *testStore, do func(store.Snapshot)) {
 		to.beforeImport = func(part store.Snapshot) error {
 			do(part)
@@ -107,7 +107,7 @@ func TestCopy_NamesWhatIsWrong(t *testing.T) {
 	for name, c := range map[string]struct {
 		prepare func(from, to *testStore)
 		want    string
-		leases  int // in the target afterwards
+		leases  int // leases in the target after the copy
 	}{
 		"another lease": {func(_, to *testStore) { to.do(lockcore.Acquire, "a") }, `lock "a", held by "cron-3"`, 1},
 		"clock ahead":   {func(_, to *testStore) { to.ahead = time.Hour }, "synchronize the clocks", 0},
@@ -128,7 +128,7 @@ func TestCopy_NamesWhatIsWrong(t *testing.T) {
 		c.prepare(from, to)
 		_, err := storecopy.Copy(t.Context(), from, to, io.Discard)
 		if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), storetest.Me.String()) {
-			t.Errorf("%s: error %v, want %q and no lock token", name, err, c.want)
+			t.Errorf("%s: got error %v, want %q and no lock token", name, err, c.want)
 		}
 		if got := len(to.content().Leases); got != c.leases {
 			t.Errorf("%s: the target has %d leases, want %d", name, got, c.leases)
@@ -143,7 +143,7 @@ func TestCopy_WarnsIfTheTargetIsNewer(t *testing.T) {
 	var progress strings.Builder
 	_, err := storecopy.Copy(t.Context(), from, to, &progress)
 	if err != nil || !strings.Contains(progress.String(), `lock "old"`) || len(to.content().Leases) != 2 {
-		t.Errorf("error %v with %q, want both leases and a warning", err, &progress)
+		t.Errorf("copying to a newer store: got error %v and output %q, want both leases and a warning", err, &progress)
 	}
 
 	// The copy can't tell whether a listed lock is still held.
@@ -156,11 +156,11 @@ func TestCopy_WarnsIfTheTargetIsNewer(t *testing.T) {
 func TestCopy_WarnsOfAnUnusedSource(t *testing.T) {
 	var progress strings.Builder
 	if _, err := storecopy.Copy(t.Context(), newStore(t), newStore(t), &progress); err != nil || !strings.Contains(progress.String(), "never granted") {
-		t.Errorf("error %v with %q, want a warning", err, &progress)
+		t.Errorf("copying an unused store: got error %v and output %q, want a warning", err, &progress)
 	}
 }
 
-func TestCopy_BackNamesLocksThatWereReleasedSince(t *testing.T) {
+func TestCopy_WarnsAboutReleasedLocksWhenCopyingBack(t *testing.T) {
 	old, current := newStore(t), newStore(t)
 	old.do(lockcore.Acquire, "released")
 	old.do(lockcore.Acquire, "held")
@@ -171,6 +171,6 @@ func TestCopy_BackNamesLocksThatWereReleasedSince(t *testing.T) {
 		t.Fatal(err, backErr)
 	}
 	if strings.Contains(there.String(), "warning") || !strings.Contains(back.String(), `lock "released", held by "cron-3"`) || strings.Contains(back.String(), `"held"`) {
-		t.Errorf("there: %s\nback: %s", &there, &back)
+		t.Errorf("first copy printed: %s\ncopy back printed: %s\nwant a warning only from the copy back, and only about the released lock", &there, &back)
 	}
 }
