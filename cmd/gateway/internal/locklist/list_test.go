@@ -24,6 +24,6 @@ import          web-1 pid 88     3d0h      0s       977            0
 nightly-report  cron-3 pid 4711  4h12m     47m      412            0
 `
 	if err != nil || out.String() != want {
-		t.Errorf("got %v,\n%s, want\n%s", err, out.String(), want)
+		t.Errorf("printTable: got error %v and output\n%s\nwant\n%s", err, out.String(), want)
 	}
 }

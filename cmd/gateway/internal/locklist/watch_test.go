@@ -15,10 +15,10 @@ import (
 	locks "github.com/project-locks/gateway/clients/go"
 )
 
-// fakeGateway lists one lock per page, and counts the requests of each minute.
+// fakeGateway lists one lock per page and counts requests per minute.
 type fakeGateway struct {
 	pages, quota int
-	statuses     []int // of the first responses; 0 is a broken connection
+	statuses     []int // statuses of the first responses; 0 means a broken connection
 	used         [60]int
 }
 
@@ -41,7 +41,7 @@ func (g *fakeGateway) RoundTrip(r *http.Request) (*http.Response, error) {
 	}, nil
 }
 
-// watch watches for almost six minutes.
+// watch runs Watch for just under six minutes of fake time. It returns how many lists and outage messages were printed.
 func (g *fakeGateway) watch(t *testing.T) (lists, outages int, err error) {
 	var out bytes.Buffer
 	synctest.Test(t, func(t *testing.T) {
@@ -58,11 +58,11 @@ func TestWatch_UsesATenthOfTheQuota(t *testing.T) {
 	for _, c := range []struct{ pages, quota, lists int }{{1, 600, 180}, {1, 10, 6}, {30, 600, 12}, {31, 600, 6}, {150, 600, 2}} {
 		g := &fakeGateway{pages: c.pages, quota: c.quota}
 		if lists, _, err := g.watch(t); lists != c.lists || err != nil {
-			t.Errorf("%+v: got %d lists, %v", c, lists, err)
+			t.Errorf("Watch with %+v: got %d lists and error %v, want %d lists", c, lists, err, c.lists)
 		}
 		for minute, used := range g.used {
 			if used > c.quota/10 {
-				t.Errorf("%+v: %d requests in minute %d", c, used, minute)
+				t.Errorf("Watch with %+v: got %d requests in minute %d, want at most %d", c, used, minute, c.quota/10)
 			}
 		}
 	}
@@ -71,6 +71,6 @@ func TestWatch_UsesATenthOfTheQuota(t *testing.T) {
 func TestWatch_SurvivesOutagesButNotARevokedKey(t *testing.T) {
 	g := &fakeGateway{pages: 1, quota: 600, statuses: []int{503, 200, 0, 429, 200, 401}}
 	if lists, outages, err := g.watch(t); lists != 2 || outages != 3 || !strings.Contains(fmt.Sprint(err), "401") {
-		t.Errorf("got %d lists, %d outages and %v", lists, outages, err)
+		t.Errorf("Watch: got %d lists, %d outages and error %v; want 2 lists, 3 outages and a 401", lists, outages, err)
 	}
 }

@@ -11,6 +11,6 @@ func TestMembers_StringQuotesANameReadably(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := m.String(), `name="AT&T plan=\"pro\""`; got != want {
-		t.Errorf("the members are shown as %s, want %s", got, want)
+		t.Errorf("String() = %s, want %s", got, want)
 	}
 }

@@ -10,12 +10,12 @@ import (
 	"testing"
 )
 
-func TestJournal_IsOnlyTheStreamThatSystemdNames(t *testing.T) {
+func TestIsJournal_RequiresExactJournalStreamMatch(t *testing.T) {
 	file, err := os.Open("doc.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer file.Close() //nolint:errcheck // only read
+	defer file.Close() //nolint:errcheck // opened read-only
 	own, err := exec.CommandContext(t.Context(), "stat", "--printf=%d:%i", "doc.go").Output()
 	if err != nil {
 		t.Fatal(err)
@@ -28,7 +28,7 @@ func TestJournal_IsOnlyTheStreamThatSystemdNames(t *testing.T) {
 	}
 }
 
-func TestJournal_WarningsAndErrorsHaveTheirPriority(t *testing.T) {
+func TestJournal_PrefixesWarningsAndErrorsWithPriority(t *testing.T) {
 	withoutTime := func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey {
 			return slog.Attr{}

@@ -8,10 +8,10 @@ import (
 	"testing"
 )
 
-// ourUnit is what systemctl shows of the unit in deploy/systemd.
+// ourUnit is the output of systemctl show for the unit in deploy/systemd.
 const ourUnit = "ProtectSystem=strict\nProtectHome=yes\nPrivateTmp=yes\nStateDirectory=gateway\nLogsDirectory=gateway\nReadWritePaths=\n"
 
-func TestSandbox_NamesTheObstacleAndTheRemedy(t *testing.T) {
+func TestSandbox_WarningGivesCauseAndFix(t *testing.T) {
 	for _, c := range []struct {
 		name             string
 		unit, path       string
@@ -27,7 +27,7 @@ func TestSandbox_NamesTheObstacleAndTheRemedy(t *testing.T) {
 			unit: ourUnit, path: "/srv/policy.yaml",
 		},
 		{
-			name: "path that only starts like home",
+			name: "path that only shares a prefix with home",
 			unit: ourUnit, path: "/homework/policy.yaml",
 		},
 		{
@@ -86,7 +86,7 @@ func TestSandbox_NamesTheObstacleAndTheRemedy(t *testing.T) {
 			unit: ourUnit + `ReadWritePaths=/opt -/srv/logs/ "/srv/a b"`, path: "/srv/a b/log", writes: true,
 		},
 		{
-			name: "ReadWritePaths entry that only starts like the path",
+			name: "ReadWritePaths entry that only shares a prefix with the path",
 			unit: ourUnit + "ReadWritePaths=/srv/log", path: "/srv/logs/audit.jsonl", writes: true,
 			obstacle: "read-only", remedy: "ReadWritePaths=/srv/logs",
 		},
@@ -160,9 +160,9 @@ func TestSandbox_NamesTheObstacleAndTheRemedy(t *testing.T) {
 	}
 }
 
-func TestSandbox_LooksAtTheFilesThemselves(t *testing.T) {
-	folder := t.TempDir()
-	link, pipe := filepath.Join(folder, "link"), filepath.Join(folder, "pipe")
+func TestSandbox_HandlesSymlinksAndNamedPipes(t *testing.T) {
+	dir := t.TempDir()
+	link, pipe := filepath.Join(dir, "link"), filepath.Join(dir, "pipe")
 	if err := os.Symlink("/usr", link); err != nil {
 		t.Fatal(err)
 	}

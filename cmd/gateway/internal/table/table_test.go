@@ -32,7 +32,7 @@ func printed(t rapid.TB, width int, columns []Column, batches ...[][]string) str
 func wantOutput(t *testing.T, width int, got, want string) {
 	t.Helper()
 	if "\n"+got != want {
-		t.Errorf("at the width %d, the output is\n%swant%s", width, got, want)
+		t.Errorf("output at width %d: got\n%swant%s", width, got, want)
 	}
 }
 
@@ -69,7 +69,7 @@ a???      0       -
 	}
 }
 
-func TestTable_DropsAColumnThatRepeatsItsFilterFirst(t *testing.T) {
+func TestTable_DropsRedundantFilterColumnFirst(t *testing.T) {
 	columns := []Column{{Heading: "ID"}, {Heading: "OP", Filter: "get"}, {Heading: "CALLER"}}
 
 	for _, c := range []struct {
@@ -95,7 +95,7 @@ PATH     REQUESTS
 `)
 }
 
-func TestTable_OnlyATerminalRepeatsChangedHeadings(t *testing.T) {
+func TestTable_ReprintsChangedHeadingsOnlyOnTerminal(t *testing.T) {
 	columns := []Column{{Heading: "A"}, {Heading: "B", Priority: Optional}}
 	long := strings.Repeat("x", 40)
 
@@ -137,7 +137,7 @@ Refused?.
 `)
 }
 
-func TestTerminal_FitsAndLosesNothing(t *testing.T) {
+func TestTerminal_OutputFitsWidthAndKeepsEveryWord(t *testing.T) {
 	cell := rapid.StringMatching(`([a-z東]{1,40} {0,2}){0,3}`)
 	rapid.Check(t, func(t *rapid.T) {
 		width := rapid.IntRange(1, 160).Draw(t, "width")
