@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/keys"
 )
 
-func TestProject_ShowsItsKeysWithTheLatestUseFirst(t *testing.T) {
+func TestProject_ListsMostRecentlyUsedKeysFirst(t *testing.T) {
 	f := newFixture(t)
 	path := projectPath(f.project)
 	f.keysErr = errors.New("no connection")

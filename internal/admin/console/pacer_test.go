@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// pacedReads notes when the reads of a pacer begin. Each takes two seconds.
+// pacedReads wraps a pacer and records when each read starts. Each read takes two seconds.
 type pacedReads struct {
 	*pacer[string]
 	began  time.Time
@@ -38,14 +38,14 @@ func (p *pacedReads) wantStarts(t *testing.T, seconds ...time.Duration) {
 	}
 }
 
-func TestPacer_RunsOneReadAtATimeAndRestsAsLong(t *testing.T) {
+func TestPacer_SerializesReadsAndPausesBetweenThem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPacedReads()
 		var pages sync.WaitGroup
 		for _, key := range []string{"a", "b", "a", "c", "a"} {
 			pages.Go(func() {
 				if got, err := p.ask(t.Context(), key); got != key || err != nil {
-					t.Errorf("asking for %s gave %q, %v", key, got, err)
+					t.Errorf("get(%s) = %q, %v; want the key and no error", key, got, err)
 				}
 			})
 		}
@@ -55,7 +55,7 @@ func TestPacer_RunsOneReadAtATimeAndRestsAsLong(t *testing.T) {
 	})
 }
 
-func TestPacer_KeepsResultsForTenSecondsButNoErrors(t *testing.T) {
+func TestPacer_CachesResultsForTenSecondsButNotErrors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPacedReads()
 		for _, pause := range []time.Duration{9, 2, 0} {
@@ -74,7 +74,7 @@ func TestPacer_KeepsResultsForTenSecondsButNoErrors(t *testing.T) {
 	})
 }
 
-func TestPacer_RefusesWhatWouldWaitTooLong(t *testing.T) {
+func TestPacer_RefusesReadsThatWaitTooLong(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPacedReads()
 		errs := make([]error, 20)

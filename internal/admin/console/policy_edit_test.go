@@ -30,7 +30,7 @@ func TestSetLimit_LeavesAValidPolicy(t *testing.T) {
 		text = ids.Replace(text)
 		edit := setLimit(text, project, "locks_per_minute", 1200)
 		if (edit.Text != "") != editable {
-			t.Errorf("%s\ngot %+v", text, edit)
+			t.Errorf("setLimit on\n%s\ngot %+v, want an edit: %t", text, edit, editable)
 		}
 		if !editable {
 			continue
@@ -38,7 +38,7 @@ func TestSetLimit_LeavesAValidPolicy(t *testing.T) {
 		edited := edit.apply(text)
 		p, err := policy.Parse("p.yaml", []byte(edited))
 		if err != nil || p.Project(project).LocksPerMinute != 1200 || p.Project(other).LocksPerMinute != 600 {
-			t.Errorf("%s\nbecomes\n%s\n%v", text, edited, err)
+			t.Errorf("setLimit on\n%s\ngot\n%s\nand error %v; want 1200 for the project and 600 for the other", text, edited, err)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-func TestRoutes_ShowWhereKeysTravel(t *testing.T) {
+func TestRoutes_ShowHowClientsSendKeys(t *testing.T) {
 	f := newFixture(t)
 	f.setPolicy(`routes:
   /a: {auth: required, key_scheme: Token, key_header: X-Key, key_query: api_key, upstream: "http://api", send_secret: true}

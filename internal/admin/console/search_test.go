@@ -15,12 +15,12 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// distantStore has one lock, and takes a round trip for each call.
+// distantStore holds one lock and delays each call by roundTrip.
 type distantStore struct {
 	store.Store
 	roundTrip time.Duration
 	holder    uuid.UUID
-	timeouts  atomic.Int64 // which the metrics would count as failures
+	timeouts  atomic.Int64 // calls that timed out, which the metrics would count as failures
 }
 
 func (s *distantStore) Decide(ctx context.Context, charge ratelimit.Charge, _ lockcore.Command) (d store.Decision, err error) {
@@ -38,7 +38,7 @@ func (s *distantStore) Decide(ctx context.Context, charge ratelimit.Charge, _ lo
 	return d, nil
 }
 
-func TestSearch_ReadsManyProjectsOnADistantStore(t *testing.T) {
+func TestSearch_ReadsManyProjectsOnHighLatencyStore(t *testing.T) {
 	projects := make([]uuid.UUID, 10_000)
 	for i := range projects {
 		projects[i] = uuid.New()
@@ -52,7 +52,8 @@ func TestSearch_ReadsManyProjectsOnADistantStore(t *testing.T) {
 			distant := &distantStore{roundTrip: c.roundTrip, holder: projects[len(projects)-1]}
 			found, err := New(Config{Store: distant, StoreTimeout: 2 * time.Second}).findEverywhere(t.Context(), "report", projects)
 			if len(found) != c.found || !errors.Is(err, c.err) || distant.timeouts.Load() > 0 {
-				t.Errorf("at %v: found %v, error %v, %d failures of the store", c.roundTrip, found, err, distant.timeouts.Load())
+				t.Errorf("search with a %v round trip: got %v, error %v and %d timeouts; want %d locks, error %v and no timeouts",
+					c.roundTrip, found, err, distant.timeouts.Load(), c.found, c.err)
 			}
 		})
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-// endOf returns the end event of a request whose stream the API has ended after 3 s.
+// endOf returns the end event for request e, as if the API ended its stream after 3 s.
 func endOf(e audit.Event) audit.Event {
 	e.Operation = audit.Stream
 	e.Time = e.Time.Add(3 * time.Second)
@@ -30,7 +30,7 @@ func TestTraffic_HasATableOfStreams(t *testing.T) {
 	chat := forwarded(shop, "POST /chat", 14)
 	f.send(1, chat)
 	f.send(1, endOf(chat))
-	f.send(1, endOf(forwarded(blog, "GET /events", 14))) // its request has arrived before the span
+	f.send(1, endOf(forwarded(blog, "GET /events", 14))) // its request arrived before the time range
 
 	const page = "/traffic?project=shop"
 	f.wantRows(page, "POST /chat 1 0 0 15 ms", "(total) 1 ", "POST /chat 1 1 0 0 1.0 s 3.0 s 3.0 s 100% 500 B events longest", "(total) 1 1 0 0")
@@ -51,7 +51,7 @@ func TestProject_ListsAFailedStreamOnce(t *testing.T) {
 	f.wantOrder(projectPath(f.project), "Latest errors", "the API responded with an error", "!"+endText)
 }
 
-func TestGateways_ShowOpenStreamsUnlessSilent(t *testing.T) {
+func TestGateways_ShowOpenStreamsOnlyWhileReporting(t *testing.T) {
 	f := newFixture(t)
 	f.gateways = []fleet.Gateway{{Name: "a", OpenStreams: 3}, {Name: "b", OpenStreams: 50, Silent: true}}
 	f.wantOrder("/status", "3 open streams", "!50 open")

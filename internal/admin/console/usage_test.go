@@ -30,7 +30,7 @@ func (f *fixture) use(at time.Time, caller usage.Caller, outcome usage.Outcome, 
 	}
 }
 
-// wantOrder fails the test unless the page has these texts in this order, and none of those that begin with "!".
+// wantOrder fails the test unless the page contains texts in order. A text prefixed with "!" must not appear at all.
 func (f *fixture) wantOrder(path string, texts ...string) {
 	f.t.Helper()
 	page := html.UnescapeString(f.do(http.MethodGet, path, "").Body.String())
@@ -38,13 +38,13 @@ func (f *fixture) wantOrder(path string, texts ...string) {
 	for _, text := range texts {
 		if unwanted, ok := strings.CutPrefix(text, "!"); ok {
 			if strings.Contains(page, unwanted) {
-				f.t.Errorf("%s has %q", path, unwanted)
+				f.t.Errorf("%s contains %q, want it absent", path, unwanted)
 			}
 			continue
 		}
 		var found bool
 		if _, rest, found = strings.Cut(rest, text); !found {
-			f.t.Fatalf("%s doesn't have %q at its place:\n%s", path, text, page)
+			f.t.Fatalf("%s doesn't contain %q in the expected order:\n%s", path, text, page)
 		}
 	}
 }
@@ -62,7 +62,7 @@ func TestProject_ShowsUsageAndTheLimitThatWasHit(t *testing.T) {
 	quiet, busy := hourOf(yesterday.Add(9*time.Hour)), hourOf(yesterday.Add(14*time.Hour))
 	f.use(quiet.Start, bob, usage.Admitted, 0, 100)
 	f.use(busy.Start, ada, usage.Admitted, 0, 900)
-	f.use(busy.Start, usage.Caller{Kind: "key", ID: "cron"}, usage.LockPermitted, 0, 1000) // has a quota of its own
+	f.use(busy.Start, usage.Caller{Kind: "key", ID: "cron"}, usage.LockPermitted, 0, 1000) // lock requests have a separate quota
 	f.use(busy.Start, bob, usage.Refused, usage.PerMinute, 7)
 	f.log(audit.Event{RequestID: uuid.NewString(), Time: busy.Start, Operation: audit.Forward, Status: 429, Limit: "requests_per_minute"})
 	project := projectPath(f.project)
@@ -79,7 +79,7 @@ func TestProject_ShowsItsLatestErrors(t *testing.T) {
 	for path, status := range map[string]int{"/fine": 200, "/broken": 502, "/refused": 429} {
 		f.log(audit.Event{RequestID: uuid.NewString(), Time: time.Now(), Operation: audit.Forward, Method: "GET", Path: path, Status: status})
 	}
-	var held []*audit.Entry // workers that wait for a lock don't push the errors out
+	var held []*audit.Entry // lock_held refusals must not push real errors off the list
 	for range 30 * maxErrors {
 		held = append(held, audit.NewEntry(audit.Event{
 			RequestID: uuid.NewString(), Time: time.Now(), ProjectID: f.project.String(), Operation: "acquire", LockKey: "a", Status: 409, Code: middleware.CodeLockHeld,
@@ -90,7 +90,7 @@ func TestProject_ShowsItsLatestErrors(t *testing.T) {
 	f.wantOrder(projectPath(f.project), "!/fine")
 }
 
-func TestProjects_LinkToTheFileOfTheirPeriod(t *testing.T) {
+func TestProjects_LinkToCSVForSelectedPeriod(t *testing.T) {
 	f := newFixture(t)
 	last := usage.Month.At(time.Now()).Start().AddDate(0, -1, 0).Format("2006-01")
 	f.want("/projects?period=last-month", http.StatusOK, `href="/usage?month=`+last+`&format=csv"`, "gateway usage --month "+last+" --csv")
@@ -124,7 +124,7 @@ func (unreadableUsage) Read(context.Context, usage.Query) (usage.Result, error) 
 	return usage.Result{}, errors.New("connection refused")
 }
 
-func TestPages_ShowNoSumsWhileUsageIsUnreadable(t *testing.T) {
+func TestPages_ShowNoTotalsWhileUsageIsUnreadable(t *testing.T) {
 	f := newFixture(t)
 	f.acquire("report", "cron-1")
 	f.console.Usage = unreadableUsage{f.usage}
@@ -137,14 +137,14 @@ func TestChart_KeepsBarsAndLimitInView(t *testing.T) {
 	columns := []Column{{Values: []int64{950, 1}}, {Values: []int64{0, 0}}}
 	chart := newChart("", trafficSeries, columns, 1100, "limit")
 	if small := chart.Bars[0].Parts[1]; chart.Grid[0].Text != "1.2k" || small.Height != minPartHeight || small.Y < chart.Limit.Y || chart.Limit.Y <= 0 {
-		t.Errorf("got %+v, limit %+v", chart, chart.Limit)
+		t.Errorf("chart with a nearby limit: got %+v and limit %+v, want a 1.2k scale with the smallest bar and the limit visible", chart, chart.Limit)
 	}
 	if far := newChart("", trafficSeries, columns, 1e6, "limit"); far.Limit != nil || far.Note != "limit: 1,000,000 (off the chart)" {
-		t.Errorf("got %+v", far)
+		t.Errorf("chart with a distant limit: got %+v, want a note instead of a limit line", far)
 	}
 }
 
-func TestUsage_NamesTheLimitPerCallerThatWasHit(t *testing.T) {
+func TestUsage_ShowsWhichPerCallerLimitWasHit(t *testing.T) {
 	f := newFixture(t)
 	f.setPolicy("default: {caller_requests_per_minute: 5, caller_requests_per_day: 9}")
 	f.use(time.Now(), ada, usage.Refused, usage.CallerPerDay, 1)

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// fixedClock keeps waiters present, however long the test takes.
+// fixedClock reads the queue at a fixed time so that waiters don't expire, however long the test takes.
 type fixedClock struct {
 	store.LineReader
 	now time.Time
@@ -25,8 +25,8 @@ func (c fixedClock) Waiters(ctx context.Context, lock store.LockID, _ time.Time)
 	return c.LineReader.Waiters(ctx, lock, c.now)
 }
 
-// joinLine lets a client wait, whose fingerprint is one digit repeated.
-func (f *fixture) joinLine(key string, slots int, digit string) {
+// joinQueue adds a waiter to the lock's queue. The waiter's fingerprint is digit repeated 16 times.
+func (f *fixture) joinQueue(key string, slots int, digit string) {
 	f.t.Helper()
 	d, err := f.store.Store.Decide(f.t.Context(), ratelimit.Charge{Project: f.project, Limit: 1e6}, lockcore.Command{
 		Op: lockcore.Acquire, Key: key, Slots: slots, Owner: uuid.New(), TTL: time.Hour, Waiter: strings.Repeat(digit, 16),
@@ -55,7 +55,7 @@ func TestLock_ListsWaitersInTheirOrder(t *testing.T) {
 	f := newFixture(t)
 	f.acquire("report", "holder")
 	for _, digit := range []string{"3", "1", "2"} {
-		f.joinLine("report", 0, digit)
+		f.joinQueue("report", 0, digit)
 	}
 	for digit, name := range map[string]string{"2": "last-worker", "3": "first-worker", "4": "impatient", "5": "served"} {
 		f.logAcquire("report", digit, name, middleware.CodeLockHeld)
@@ -72,7 +72,7 @@ func TestLock_ListsWaitersInTheirOrder(t *testing.T) {
 func TestLock_ListsWaitersForSlots(t *testing.T) {
 	f := newFixture(t)
 	f.acquire("build.slot-1", "holder")
-	f.joinLine("build", 1, "1")
+	f.joinQueue("build", 1, "1")
 	f.logAcquire("build", "1", "builder", middleware.CodeLockHeld)
 
 	f.wantOrder(lockPath(f.project, "build.slot-1"), "Waiting clients", "builder")
