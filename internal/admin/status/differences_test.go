@@ -11,37 +11,37 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-func TestNotices_ListTheSidesOfADifference(t *testing.T) {
-	noted := func(name, digest string, ago time.Duration) fleet.Gateway {
+func TestNotices_ListWhichGatewaysDiffer(t *testing.T) {
+	differing := func(name, digest string, ago time.Duration) fleet.Gateway {
 		return fleet.Gateway{Name: name, RevocationsDigest: digest, RevocationsDifferSince: new(time.Now().Add(-ago))}
 	}
 	a := fleet.Gateway{Name: "a", RevocationsDigest: "new", KeysDigest: "k1", PolicyLoaded: time.Date(2026, 7, 1, 9, 30, 0, 0, time.UTC)}
-	silent := noted("gone", "older", time.Hour)
+	silent := differing("gone", "older", time.Hour)
 	silent.Silent = true
 
 	for name, c := range map[string]struct {
 		gateways []fleet.Gateway
 		want     []string
 	}{
-		"revocations, before any note": {
+		"revocations differ, but no gateway has noticed": {
 			[]fleet.Gateway{a, {Name: "b", RevocationsDigest: "old"}},
 			[]string{"warning revocations_differ|new at a (policy loaded 2026-07-01 09:30:00 UTC); old at b (no policy file)"},
 		},
-		"during a rollout": {[]fleet.Gateway{a, noted("b", "old", 150*time.Second)}, []string{"warning revocations_differ"}},
-		"the oldest note counts": {
-			[]fleet.Gateway{noted("b", "old", time.Second), noted("c", "new", 3*time.Minute)}, []string{"critical revocations_differ"},
+		"during a rollout": {[]fleet.Gateway{a, differing("b", "old", 150*time.Second)}, []string{"warning revocations_differ"}},
+		"the earliest report sets the severity": {
+			[]fleet.Gateway{differing("b", "old", time.Second), differing("c", "new", 3*time.Minute)}, []string{"critical revocations_differ"},
 		},
-		"agreement, with a note left": {[]fleet.Gateway{a, noted("b", "new", time.Hour)}, nil},
-		"0.15.0":                      {[]fleet.Gateway{a, {Name: "b"}}, nil},
+		"revocations agree despite a stale report": {[]fleet.Gateway{a, differing("b", "new", time.Hour)}, nil},
+		"0.15.0": {[]fleet.Gateway{a, {Name: "b"}}, nil},
 		"silent gateway": {
-			[]fleet.Gateway{a, noted("b", "old", time.Second), silent}, []string{"warning gateway_silent", "warning revocations_differ|!gone"},
+			[]fleet.Gateway{a, differing("b", "old", time.Second), silent}, []string{"warning gateway_silent", "warning revocations_differ|!gone"},
 		},
 
 		"signing keys": {
 			[]fleet.Gateway{a, {Name: "b", KeysDigest: "k2"}, {Name: "c", KeysDigest: "k1"}},
 			[]string{"warning signing_keys_differ|k1 at a, c; k2 at b"},
 		},
-		"policies of many": {
+		"policies differ among many gateways": {
 			append(slices.Repeat([]fleet.Gateway{{Name: "b", PolicyVersion: "v1"}}, 12), a),
 			[]string{"warning policies_differ|v1 at b, b|and 2 more; no policy file at a"},
 		},
@@ -51,18 +51,18 @@ func TestNotices_ListTheSidesOfADifference(t *testing.T) {
 			[]fleet.Gateway{{Version: "0.12.0-dev.gd85769e"}, {Version: "0.16.0"}}, []string{"warning versions_differ|Finish|concurrent_requests"},
 		},
 	} {
-		t.Run(name, func(t *testing.T) { scene{gateways: c.gateways}.want(t, c.want...) })
+		t.Run(name, func(t *testing.T) { scenario{gateways: c.gateways}.want(t, c.want...) })
 	}
 }
 
-func TestNotices_RecognizeBothReleasedTextsAboutUncountedCallers(t *testing.T) {
-	const of0140 = "limits per caller don't apply to new callers, because a project has too many, or the store that counts them " +
+func TestNotices_RecognizeUncountedCallersWarningFromOlderReleases(t *testing.T) {
+	const text0140 = "limits per caller don't apply to new callers, because a project has too many, or the store that counts them " +
 		"is short of space; the service log names the projects. Give the store more memory, or limit the whole project too"
-	of0150 := strings.Replace(of0140, "names", "lists", 1)
+	text0150 := strings.Replace(text0140, "names", "lists", 1)
 
-	scene{
+	scenario{
 		gateways: []fleet.Gateway{
-			{Name: "a", Warnings: []string{of0140}}, {Name: "b", Warnings: []string{of0150}}, {Name: "c", Warnings: []string{health.CallersUncounted}},
+			{Name: "a", Warnings: []string{text0140}}, {Name: "b", Warnings: []string{text0150}}, {Name: "c", Warnings: []string{health.CallersUncounted}},
 		},
 		usageSize: history.UsageSize{Bytes: 40 << 20, Limit: 100 << 20},
 	}.want(t, "warning setting_warning|Usage takes|!(at ")

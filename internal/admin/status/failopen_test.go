@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-func TestNotices_SayIfAnOutageLiftsRateLimits(t *testing.T) {
+func TestNotices_SayIfOutageDisablesRateLimits(t *testing.T) {
 	const (
 		lifted   = "critical store_unavailable|Rate limits aren't enforced"
 		kept     = "critical store_unavailable|!enforced"
@@ -32,7 +32,7 @@ func TestNotices_SayIfAnOutageLiftsRateLimits(t *testing.T) {
 		"only quotas":         {policy: "default: {requests_per_day: 5, locks_per_minute: 5}", want: kept},
 		"permits and credits": {policy: "routes: {/a: {cost: 1}}\ndefault: {concurrent_requests: 5, routes: {/a: {credits_per_day: 5}}}", want: kept},
 		"a rate limit store":  {policy: limited, gateway: fleet.Gateway{RateLimitStore: "redis://cache"}, want: kept},
-		"behind its cause": {
+		"outage is reported under its cause": {
 			policy: limited, gateway: fleet.Gateway{Problems: []health.Problem{health.LeasesNotPutBack.New("NOPERM")}},
 			want: "critical leases_not_put_back|Rate limits aren't enforced",
 		},
@@ -44,7 +44,7 @@ func TestNotices_SayIfAnOutageLiftsRateLimits(t *testing.T) {
 			}
 
 			c.gateway.Name = "a"
-			scene{policy: p, gateways: []fleet.Gateway{c.gateway}, storeErr: errRefused}.want(t, c.want)
+			scenario{policy: p, gateways: []fleet.Gateway{c.gateway}, storeErr: errRefused}.want(t, c.want)
 		})
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-func TestFailures_AreKeptFiftyTimesAsLongAsTheirReadTook(t *testing.T) {
+func TestFailures_CacheTimeScalesWithReadTime(t *testing.T) {
 	for _, c := range []struct {
 		took, kept time.Duration
 		err        error
@@ -49,15 +49,15 @@ func TestFailures_CallersShareOneRead(t *testing.T) {
 		return "Some failed.", nil
 	})
 
-	left, cancel := context.WithCancel(t.Context())
+	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
 	var callers sync.WaitGroup
 	for range 8 {
-		callers.Go(func() { f.Sentence(left) })
+		callers.Go(func() { f.Sentence(canceled) })
 	}
 	callers.Wait()
 
 	if got := f.Sentence(t.Context()); got != "Some failed." || reads != 1 {
-		t.Errorf("after 8 callers who have left, got %q from %d reads; want the sentence from one", got, reads)
+		t.Errorf("after 8 canceled calls: got %q from %d reads, want the sentence from 1 read", got, reads)
 	}
 }
