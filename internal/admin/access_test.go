@@ -24,6 +24,6 @@ func TestAdmin_LogsWrongPasswords(t *testing.T) {
 		config.checkPassword(http.NotFoundHandler()).ServeHTTP(httptest.NewRecorder(), r)
 	}
 	if log.Count("wrong admin password", "192.0.2.1") != 1 || log.Count("guess") != 0 {
-		t.Errorf("the log has %q", log)
+		t.Errorf("after one wrong password: got log %q, want one entry with the client's address and without the password", log)
 	}
 }

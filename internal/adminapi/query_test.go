@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-func TestParseQuery_IgnoresNothing(t *testing.T) {
+func TestParseQuery_RejectsUnknownAndMalformedParameters(t *testing.T) {
 	for query, want := range map[string]string{
 		"since=1d&project=a": "<nil>",
 		"project_id=a":       `"project_id" is not a parameter; use project`,
@@ -19,7 +19,7 @@ func TestParseQuery_IgnoresNothing(t *testing.T) {
 		"project=100%":       "percent-encode",
 	} {
 		if _, err := ParseQuery(query, "since", "project"); !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("%s: got %v, want %q", query, err, want)
+			t.Errorf("ParseQuery(%q): got error %v, want %q", query, err, want)
 		}
 	}
 }
@@ -39,7 +39,7 @@ func TestProject_ByIDOrName(t *testing.T) {
 		"":        "no project named",
 	} {
 		if got := fmt.Sprint(Project(p, text)); !strings.Contains(got, want) {
-			t.Errorf("%q: got %s, want %q", text, got, want)
+			t.Errorf("Project(%q): got %s, want %q", text, got, want)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// mappings returns every mapping of the document, by a path like /components/schemas/Limits.
+// mappings returns every YAML mapping in the OpenAPI document, keyed by a path like /components/schemas/Limits.
 func mappings(t *testing.T) map[string]map[string]any {
 	t.Helper()
 	var document any
@@ -35,7 +35,7 @@ func collectMappings(all map[string]map[string]any, path string, node any) {
 	}
 }
 
-// Generated clients send a field's default, but to the registry, an omitted field means "unchanged".
+// Generated clients fill in a field's default, which would overwrite a value that the caller meant to leave unchanged.
 func TestDocument_HasNoDefaultsInBodies(t *testing.T) {
 	for path, schema := range mappings(t) {
 		if value, hasDefault := schema["default"]; hasDefault && strings.Contains(path, "/properties/") {
