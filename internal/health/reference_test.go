@@ -24,7 +24,7 @@ func kindsTable(t *testing.T, listed []*Kind) string {
 	rows := [][]string{{"Code", "Severity", "Meaning", "Subject", "What to do"}}
 	for _, kind := range listed {
 		if strings.Contains(kind.Title, "%s") && kind.Subject == "" {
-			t.Errorf("the title of %s has a subject: say in Subject what that is", kind.Code)
+			t.Errorf("the title of %s has a subject: describe it in Subject", kind.Code)
 		}
 
 		code := refpage.Code(kind.Code)

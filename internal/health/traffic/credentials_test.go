@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// countedLists counts the writes, and can be unavailable.
+// countedLists counts writes and can simulate an outage for reads.
 type countedLists struct {
 	lists.Storage
 	writes atomic.Int64
@@ -68,7 +68,7 @@ func TestCredentials_AreForgottenTwoDaysAfterTheirLastUse(t *testing.T) {
 			admit(m, project, "daily")
 		}
 
-		// The second gateway starts as it would after a kill of the first.
+		// Start a second gateway without closing the first, as if the first had been killed.
 		time.Sleep(time.Minute)
 		for name, m := range map[string]*Monitor{"in memory": m, "saved": startOn(t, storage)} {
 			wantOwner(t, m, name, "once", uuid.Nil)
@@ -77,7 +77,7 @@ func TestCredentials_AreForgottenTwoDaysAfterTheirLastUse(t *testing.T) {
 	})
 }
 
-func TestCredentials_OfManyUsersAreBoundedAndKeepABusyKey(t *testing.T) {
+func TestCredentials_AreCappedPerProjectButKeepBusyKey(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage, project := &countedLists{Storage: lists.InMemory()}, uuid.New()
 		m := startOn(t, storage)
@@ -89,12 +89,12 @@ func TestCredentials_OfManyUsersAreBoundedAndKeepABusyKey(t *testing.T) {
 
 		wantOwner(t, m, "after 600 users", "service key", project)
 		if remembered, writes := len(m.customers.snapshot()), storage.writes.Load(); remembered != credentialsPerProject || writes > 10 {
-			t.Errorf("after 600 users in ten minutes: %d credentials and %d writes, want 100, and 10 at most", remembered, writes)
+			t.Errorf("after 600 users in ten minutes: %d credentials and %d writes, want 100 credentials and at most 10 writes", remembered, writes)
 		}
 	})
 }
 
-func TestCredentials_OfLargeProjectsLeaveSpaceForAFewOfEachOther(t *testing.T) {
+func TestCredentials_EveryProjectKeepsAGuaranteedMinimum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage, early, late := lists.InMemory(), uuid.New(), uuid.New()
 		m := startOn(t, storage)
@@ -124,7 +124,7 @@ func TestCredentials_OfLargeProjectsLeaveSpaceForAFewOfEachOther(t *testing.T) {
 	})
 }
 
-func TestCredentials_OfAllGatewaysAreMergedUpToTheLimit(t *testing.T) {
+func TestCredentials_AreMergedAcrossGatewaysUpToTheLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage, early, late := lists.InMemory(), uuid.New(), uuid.New()
 		a, b := startOn(t, storage), startOn(t, storage)

@@ -15,12 +15,12 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// These cases pin the rule's numbers. Package middleware judges whole scenes, through the real admission.
+// These tests pin the voting rule's thresholds. Package middleware tests complete scenarios through real admission.
 
-// letters says what a customer sends between two checks.
+// letters maps each letter in a test case to the requests that a customer sends between two checks.
 var letters = map[byte]struct {
 	good, bad int
-	request   Request // each bad one
+	request   Request // template for the bad requests
 }{
 	'.': {},
 	'g': {good: 20},
@@ -28,9 +28,9 @@ var letters = map[byte]struct {
 	'f': {0, 1, Request{ForRoute: Failed}},
 	'M': {19, 20, Request{ForRoute: Failed}},  // most fail
 	'H': {20, 20, Request{ForRoute: Failed}},  // half of them fail
-	'L': {0, 20, Request{ForRoute: Doubtful}}, // all clients leave at once
-	'l': {1, 20, Request{ForRoute: Doubtful}}, // all but one do
-	'e': {0, 1, Request{ForRoute: Doubtful}},  // a single client leaves early
+	'L': {0, 20, Request{ForRoute: Doubtful}}, // all clients disconnect
+	'l': {1, 20, Request{ForRoute: Doubtful}}, // all but one disconnect
+	'e': {0, 1, Request{ForRoute: Doubtful}},  // a single client disconnects early
 	'P': {0, 20, Request{ForRoute: Failed, HidesCustomer: true}},
 	'R': {0, 20, Request{ForAdmission: Doubtful}},
 	'r': {1, 20, Request{ForAdmission: Doubtful}},
@@ -54,40 +54,40 @@ func sendTo(m *Monitor, route string, project uuid.UUID, letter byte) {
 	}
 }
 
-// Each column is one check. In want, an exclamation mark is a problem.
-func TestRule_RaisesAndEndsAProblem(t *testing.T) {
+// Each character in a test case stands for one check. In want, ! means that a problem is reported.
+func TestVotes_RaiseAndClearProblems(t *testing.T) {
 	silence := strings.Repeat(".", voteTTL)
 	for name, c := range map[string]struct {
 		customers []string
 		anonymous string
 		want      string
 	}{
-		"a lasting outage":           {customers: []string{"gFFFFFgg"}, want: "....!!!."},
-		"most requests fail":         {customers: []string{"gMMMM"}, want: "....!"},
-		"half of the requests fail":  {customers: []string{"gHHHH"}, want: "....."},
-		"all clients leave":          {customers: []string{"gLLLL"}, want: "....!"},
-		"nearly all clients leave":   {customers: []string{"gllll"}, want: "....."},
-		"a burst, and then silence":  {customers: []string{"gFFF......"}, want: ".........."},
-		"two short outages":          {customers: []string{"FFFgFFFg"}, want: "........"},
-		"two bursts":                 {customers: []string{"F.....F"}, want: "......!"},
-		"two bursts, far apart":      {customers: []string{"F" + silence + "F"}, want: "." + silence + "."},
-		"one request for each check": {customers: []string{"fff.ffffffff"}, want: "...........!"},
-		"an API that keeps crashing": {customers: []string{"FFgFFgFFgFFgFFgFFgFgg"}, want: "...............!!!!!."},
-		"one that crashes less":      {customers: []string{"FgFgFgFgFgFgFgFgFgFgFgF"}, want: "......................."},
-		"silence during a problem":   {customers: []string{"FFFF" + silence + "."}, want: "..." + strings.Repeat("!", voteTTL+1) + "."},
+		"a lasting outage":              {customers: []string{"gFFFFFgg"}, want: "....!!!."},
+		"most requests fail":            {customers: []string{"gMMMM"}, want: "....!"},
+		"half of the requests fail":     {customers: []string{"gHHHH"}, want: "....."},
+		"all clients disconnect":        {customers: []string{"gLLLL"}, want: "....!"},
+		"nearly all clients disconnect": {customers: []string{"gllll"}, want: "....."},
+		"a burst, and then silence":     {customers: []string{"gFFF......"}, want: ".........."},
+		"two short outages":             {customers: []string{"FFFgFFFg"}, want: "........"},
+		"two bursts":                    {customers: []string{"F.....F"}, want: "......!"},
+		"two bursts, far apart":         {customers: []string{"F" + silence + "F"}, want: "." + silence + "."},
+		"one request per check":         {customers: []string{"fff.ffffffff"}, want: "...........!"},
+		"an API that keeps crashing":    {customers: []string{"FFgFFgFFgFFgFFgFFgFgg"}, want: "...............!!!!!."},
+		"an API that crashes less":      {customers: []string{"FgFgFgFgFgFgFgFgFgFgFgF"}, want: "......................."},
+		"silence during a problem":      {customers: []string{"FFFF" + silence + "."}, want: "..." + strings.Repeat("!", voteTTL+1) + "."},
 
-		"half of the customers":     {customers: []string{"FFFF", "gggg"}, want: "...."},
-		"one on a quiet route":      {customers: []string{"g..........", "g..........", ".......FFFF"}, want: "..........."},
-		"the latest three":          {customers: []string{"g.........", "g.........", "g.........", "...FFFFFFF", "...FFFFFFF"}, want: ".........!"},
-		"a stranger":                {customers: []string{"g...."}, anonymous: "FFFFF", want: "....."},
-		"a stranger alone":          {anonymous: "FFFF", want: "...!"},
-		"preflights fail":           {customers: []string{"gf....gg"}, anonymous: ".PPPPP..", want: "....!!!."},
-		"preflights fail two times": {customers: []string{"g...g....."}, anonymous: ".PP.....PP", want: ".........."},
+		"half of the customers":        {customers: []string{"FFFF", "gggg"}, want: "...."},
+		"one fails on a quiet route":   {customers: []string{"g..........", "g..........", ".......FFFF"}, want: "..........."},
+		"two of the latest three fail": {customers: []string{"g.........", "g.........", "g.........", "...FFFFFFF", "...FFFFFFF"}, want: ".........!"},
+		"only anonymous requests fail": {customers: []string{"g...."}, anonymous: "FFFFF", want: "....."},
+		"all traffic is anonymous":     {anonymous: "FFFF", want: "...!"},
+		"preflights fail":              {customers: []string{"gf....gg"}, anonymous: ".PPPPP..", want: "....!!!."},
+		"preflights fail twice":        {customers: []string{"g...g....."}, anonymous: ".PP.....PP", want: ".........."},
 
-		"all are refused":      {customers: []string{"gRRRRgg", "gRRRRgg"}, want: "....!!."},
-		"nearly all requests":  {customers: []string{"grrrr"}, want: "....."},
-		"two of three refused": {customers: []string{"gRRRR", "gRRRR", "ggggg"}, want: "....."},
-		"three of five":        {customers: []string{"gRRRR", "gRRRR", "gRRRR", "ggggg", "ggggg"}, want: "....!"},
+		"all are refused":        {customers: []string{"gRRRRgg", "gRRRRgg"}, want: "....!!."},
+		"nearly all are refused": {customers: []string{"grrrr"}, want: "....."},
+		"two of three refused":   {customers: []string{"gRRRR", "gRRRR", "ggggg"}, want: "....."},
+		"three of five refused":  {customers: []string{"gRRRR", "gRRRR", "gRRRR", "ggggg", "ggggg"}, want: "....!"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			m := startOn(t, lists.InMemory())
@@ -112,7 +112,7 @@ func TestRule_RaisesAndEndsAProblem(t *testing.T) {
 	}
 }
 
-func TestRule_ProblemEndsWithItsRoute(t *testing.T) {
+func TestVotes_ProblemClearsWhenRouteIsNoLongerWatched(t *testing.T) {
 	for name, c := range map[string]struct {
 		failing   string
 		newRoutes []policy.Route
@@ -154,23 +154,24 @@ func TestRule_ProblemEndsWithItsRoute(t *testing.T) {
 	}
 }
 
-// Each column is one check. In want, A is the problem of all routes, r that of a single route, and B both.
-func TestRule_TakesAllRoutesAsOne(t *testing.T) {
+// Each character in a test case stands for one check. In want, A means a problem for all routes combined, r a problem
+// for a single route, and B both.
+func TestVotes_DetectFailuresSpreadAcrossRoutes(t *testing.T) {
 	for name, c := range map[string]struct {
-		routes     []string // what the customer gets on each route, in letters
+		routes     []string // the customer's traffic on each route; see letters
 		alarmOffAt int      // the check before which the first route gets alarm: false; 0 for never, -1 for always
 		want       string
 	}{
-		"too few failures on each route":  {routes: []string{"fffffgg", "fffff..", "fffff.."}, want: "...AAA."},
-		"clients leave on every route":    {routes: []string{"eeeee", "eeeee", "eeeee"}, want: "...AA"},
-		"a short outage":                  {routes: []string{"FFgggg", "FF....", "FF...."}, want: "......"},
-		"most requests succeed":           {routes: []string{"fffff", "fffff", "fffff", "ggggg"}, want: "....."},
-		"a single route says more":        {routes: []string{"FFFFF", "fffff"}, want: "...rr"},
-		"it stays beside a single route":  {routes: []string{"ffffFFggg", "fffff....", "fffff...."}, want: "...ABBB.."},
-		"a route loses its alarm":         {routes: []string{"ffffff", "ffff..", "ffff.."}, alarmOffAt: 4, want: "...A.."},
-		"the other routes go on failing":  {routes: []string{"fffffffff", "fffffffff", "fffffffff", "fffffffff"}, alarmOffAt: 4, want: "...A...AA"},
-		"a route that was never watched":  {routes: []string{"FFFFF", "fffff", "fffff", "fffff"}, alarmOffAt: -1, want: "...AA"},
-		"an unused route loses its alarm": {routes: []string{".....", "fffff", "fffff", "fffff"}, alarmOffAt: 4, want: "...AA"},
+		"too few failures on each route":    {routes: []string{"fffffgg", "fffff..", "fffff.."}, want: "...AAA."},
+		"clients disconnect on every route": {routes: []string{"eeeee", "eeeee", "eeeee"}, want: "...AA"},
+		"a short outage":                    {routes: []string{"FFgggg", "FF....", "FF...."}, want: "......"},
+		"most requests succeed":             {routes: []string{"fffff", "fffff", "fffff", "ggggg"}, want: "....."},
+		"a single route takes precedence":   {routes: []string{"FFFFF", "fffff"}, want: "...rr"},
+		"both problems are reported":        {routes: []string{"ffffFFggg", "fffff....", "fffff...."}, want: "...ABBB.."},
+		"a route loses its alarm":           {routes: []string{"ffffff", "ffff..", "ffff.."}, alarmOffAt: 4, want: "...A.."},
+		"the other routes go on failing":    {routes: []string{"fffffffff", "fffffffff", "fffffffff", "fffffffff"}, alarmOffAt: 4, want: "...A...AA"},
+		"a route that was never watched":    {routes: []string{"FFFFF", "fffff", "fffff", "fffff"}, alarmOffAt: -1, want: "...AA"},
+		"an unused route loses its alarm":   {routes: []string{".....", "fffff", "fffff", "fffff"}, alarmOffAt: 4, want: "...AA"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var isAlarmOff atomic.Bool
