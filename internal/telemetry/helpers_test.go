@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// wantMetrics compares the named metrics with their text format.
+// wantMetrics fails the test unless the named metrics match text, which is in the Prometheus text format.
 func wantMetrics(t *testing.T, c prometheus.Collector, text string, names ...string) {
 	t.Helper()
 	if err := testutil.CollectAndCompare(c, strings.NewReader(text), names...); err != nil {

@@ -10,13 +10,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 )
 
-func TestLeases_ShowsProjectsWithMost(t *testing.T) {
+func TestLeases_ExportsOnlyTopProjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, greedy := NewLeases(), uuid.New()
 		want := func(series int, text string) {
 			t.Helper()
 			if n := testutil.CollectAndCount(l); n != series {
-				t.Errorf("%d series, want %d", n, series)
+				t.Errorf("collecting: got %d series, want %d", n, series)
 			}
 			if err := testutil.CollectAndCompare(l, strings.NewReader(text)); text != "" && err != nil {
 				t.Error(err)

@@ -10,7 +10,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 )
 
-// refusals has a clock that the test sets.
+// refusals wraps Refusals with a clock that the test controls.
 type refusals struct {
 	*Refusals
 	t        *testing.T
@@ -30,7 +30,7 @@ func (r *refusals) count(project uuid.UUID, times int) {
 	}
 }
 
-// collect returns the count of each label and checks that series are few, unique and never decrease.
+// collect returns the count for each label. It checks that the series are unique, bounded in number and never decrease.
 func (r *refusals) collect() map[string]float64 {
 	r.t.Helper()
 	ch := make(chan prometheus.Metric, 2*topProjects)
@@ -52,7 +52,7 @@ func (r *refusals) collect() map[string]float64 {
 		counts[label] = value
 	}
 	if len(counts) > topProjects+1 {
-		r.t.Errorf("%d series", len(counts))
+		r.t.Errorf("Collect: got %d series, want at most %d", len(counts), topProjects+1)
 	}
 	r.previous = counts
 	return counts
@@ -88,7 +88,7 @@ func TestRefusals_BoundsSeries(t *testing.T) {
 		}
 		r.collect()
 		if len(r.candidates) > maxCandidates {
-			t.Fatalf("%d candidates", len(r.candidates))
+			t.Fatalf("after refusing many projects: got %d candidates, want at most %d", len(r.candidates), maxCandidates)
 		}
 		r.clock = r.clock.Add(time.Minute)
 	}
@@ -96,7 +96,7 @@ func TestRefusals_BoundsSeries(t *testing.T) {
 	for _, value := range r.collect() {
 		sum += value
 	}
-	// The counts of replaced labels are gone.
+	// Replacing a label discards its count, so the total may be slightly low.
 	if sum > 10*projects || sum < 10*projects-10*topProjects {
 		t.Errorf("%v refusals in total, want about %d", sum, 10*projects)
 	}
@@ -110,16 +110,16 @@ func TestRefusals_LabelsMostRefusedProject(t *testing.T) {
 	flood := uuid.New()
 	r.count(flood, 100)
 	if got := r.collect(); got["other"] != 100 || got[flood.String()] != 0 {
-		t.Fatalf("in the first minute: %v", got)
+		t.Fatalf("first minute: got %v, want the flood's 100 refusals under other", got)
 	}
 	r.clock = r.clock.Add(time.Minute)
 	r.count(flood, 100)
 	if got := r.collect(); got["other"] != 100 || got[flood.String()] != 100 {
-		t.Fatalf("in the second minute: %v", got)
+		t.Fatalf("second minute: got %v, want 100 under other and 100 under the flooding project's id", got)
 	}
 }
 
-func TestRefusals_KeepsLabelsOfEqualProjects(t *testing.T) {
+func TestRefusals_KeepsLabelsStableWhenProjectsTie(t *testing.T) {
 	r := newRefusals(t)
 	projects := make([]uuid.UUID, 2*topProjects)
 	for i := range projects {
@@ -151,6 +151,6 @@ func TestRefusals_ReplacesQuietProject(t *testing.T) {
 	r.clock = r.clock.Add(time.Minute)
 	r.count(late, 2)
 	if got := r.collect(); got[late.String()] != 2 || got["other"] != 2 {
-		t.Errorf("%v", got)
+		t.Errorf("after a quiet hour: got %v, want 2 under other and 2 under the new project's id", got)
 	}
 }

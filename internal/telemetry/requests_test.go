@@ -19,7 +19,7 @@ func TestRequests_CountsByLabels(t *testing.T) {
 	`, "gateway_requests_total")
 	for operation, want := range map[string]uint64{"acquire": 2, None: 0} {
 		if got := sampleCount(t, r.duration.WithLabelValues(operation)); got != want {
-			t.Errorf("%d durations of %s, want %d", got, operation, want)
+			t.Errorf("got %d duration samples for %s, want %d", got, operation, want)
 		}
 	}
 }
@@ -27,7 +27,7 @@ func TestRequests_CountsByLabels(t *testing.T) {
 func TestRequests_DoesNotAllocate(t *testing.T) {
 	r := NewRequests()
 	if n := testing.AllocsPerRun(1000, func() { r.Count(RequestLabels{"acquire", 200, None}, time.Millisecond) }); n != 0 {
-		t.Errorf("%v allocations", n)
+		t.Errorf("Count: got %v allocations, want 0", n)
 	}
 }
 

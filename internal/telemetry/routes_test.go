@@ -48,7 +48,7 @@ func (r *reloadable) reload(routes string) {
 	r.current.Store(next)
 }
 
-// succeed counts a request that an instance has answered with 200.
+// succeed counts a request that got a 200 from the given instance.
 func (r *reloadable) succeed(route, instance string) {
 	r.Count(&ForwardedRequest{
 		Route: route, Status: 200, Code: None, Duration: 3 * time.Second,
@@ -56,7 +56,7 @@ func (r *reloadable) succeed(route, instance string) {
 	})
 }
 
-// scrape returns the series of one metric by their label values. A histogram's value is the sum of its times.
+// scrape returns the series of one metric, keyed by label values. A histogram's value is the sum of its observations.
 func (r *reloadable) scrape(name string) map[string]float64 {
 	r.t.Helper()
 	registry := prometheus.NewPedanticRegistry()
@@ -97,7 +97,7 @@ func TestRoutes_CountsByRouteAndInstance(t *testing.T) {
 	r.succeed("/a", "two")
 	r.succeed("GET /a/{id}", "two")
 	r.Count(&ForwardedRequest{Status: 502, Code: "upstream_unavailable", Duration: 5 * time.Second, UpstreamTime: 4 * time.Second})
-	r.Count(&ForwardedRequest{Route: "/a", Status: 504, Code: "upstream_timeout", Duration: 30 * time.Second}) // it got no slot
+	r.Count(&ForwardedRequest{Route: "/a", Status: 504, Code: "upstream_timeout", Duration: 30 * time.Second}) // timed out waiting for a slot
 
 	r.want("gateway_route_requests_total", series{
 		"none /a 200": 2, "none GET /a/{id} 200": 1, "upstream_unavailable none 502": 1, "upstream_timeout /a 504": 1,
@@ -108,7 +108,7 @@ func TestRoutes_CountsByRouteAndInstance(t *testing.T) {
 	r.want("gateway_overhead_duration_seconds", series{"": 3})
 }
 
-func TestRoutes_CountsRefusalsWithoutTheirTimes(t *testing.T) {
+func TestRoutes_CountsRefusalsButNotTheirDurations(t *testing.T) {
 	r := newReloadable(t, `/a: {upstream: "http://one"}`)
 	r.Count(&ForwardedRequest{
 		Route: "/a", Status: 408, Code: "request_timeout", IsRefusal: true, Duration: 31 * time.Second,
@@ -142,7 +142,7 @@ func TestRoutes_HistogramsReachTenMinutes(t *testing.T) {
 	}
 }
 
-func TestRoutes_ReloadEndsOnlyTheSeriesThatItRemoves(t *testing.T) {
+func TestRoutes_ReloadDropsOnlySeriesOfRemovedRoutes(t *testing.T) {
 	r := newReloadable(t, `/kept: {upstream: "http://kept"}, /old: {upstream: "http://old"}`)
 	r.succeed("/kept", "kept")
 	r.succeed("/old", "old")
@@ -150,7 +150,7 @@ func TestRoutes_ReloadEndsOnlyTheSeriesThatItRemoves(t *testing.T) {
 	r.reload(`/new: {upstream: "http://new"}, /kept: {upstream: "http://kept"}`)
 	r.succeed("/new", "new")
 	r.succeed("/kept", "kept")
-	r.succeed("/old", "old") // it was in progress during the reload
+	r.succeed("/old", "old") // it was in flight during the reload
 	r.want("gateway_route_requests_total", series{"none /kept 200": 2, "none /new 200": 1, "none other 200": 1})
 	r.want("gateway_route_request_duration_seconds", series{"/kept": 6, "/new": 3, other: 3})
 	r.want("gateway_upstream_requests_total", series{"200 kept": 2, "200 new": 1, "200 other": 1})
@@ -226,7 +226,7 @@ func TestRoutes_NamesLikeNoneAndOtherKeepTheirOwnSeries(t *testing.T) {
 	}
 }
 
-func TestRoutes_ReloadsDuringRequestsLoseNoCountAndLeaveNoSeries(t *testing.T) {
+func TestRoutes_ConcurrentReloadsKeepCountsAndDropStaleSeries(t *testing.T) {
 	const kept = `/kept: {upstream: "http://kept"}`
 	r := newReloadable(t, kept)
 
@@ -246,7 +246,7 @@ func TestRoutes_ReloadsDuringRequestsLoseNoCountAndLeaveNoSeries(t *testing.T) {
 
 	for i := range 200 {
 		r.reload(fmt.Sprintf(`%s, /r%d: {upstream: "http://r%[2]d"}`, kept, i))
-		r.succeed("/removed", "removed") // makes sure that each version is followed
+		r.succeed("/removed", "removed") // forces Routes to pick up each policy version
 	}
 	r.reload(kept)
 	isOver.Store(true)

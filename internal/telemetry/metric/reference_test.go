@@ -16,7 +16,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/refpage"
 )
 
-// metricGroups are the tables of the page. A metric is in the first one that has a prefix of its name, after gateway_.
+// metricGroups lists the tables in metrics.md. A metric goes in the first group with a prefix that matches its name,
+// ignoring the leading gateway_.
 var metricGroups = []struct{ title, prefixes string }{
 	{"Streams", "route_stream open_streams"},
 	{"Quotas and usage", "quota_ caller_ project_quota_ project_usage_ route_estimated_ usage_"},
@@ -33,8 +34,8 @@ var metricGroups = []struct{ title, prefixes string }{
 	{"Files and version", "build_ policy_ keys_ certificate_ secret_ old_secret_"},
 }
 
-// The page is made from the source code, because a gateway shows many metrics only with certain stores, settings or
-// traffic. TestMetrics_AreDocumented in e2e/ compares the page with such a gateway.
+// The page is generated from source because a gateway exports many metrics only with certain stores, settings or
+// traffic. TestMetrics_AreDocumented in e2e/ compares the page with a running gateway.
 func TestReference_Metrics(t *testing.T) {
 	declared := declaredMetrics(t)
 	slices.SortFunc(declared, func(a, b declaration) int { return strings.Compare(a.name, b.name) })
@@ -78,7 +79,7 @@ type declaration struct {
 	labels     []string
 }
 
-// declaredMetrics returns the metrics in the source of all packages that a gateway can have.
+// declaredMetrics returns the metrics declared in the packages that a gateway can include.
 func declaredMetrics(t *testing.T) (all []declaration) {
 	t.Helper()
 	repository := os.DirFS(refpage.Root(t))
@@ -99,8 +100,8 @@ func declaredMetrics(t *testing.T) (all []declaration) {
 		return err
 	}
 
-	for _, folder := range []string{"internal", "lockcore", "middleware", "proxy"} {
-		if err := fs.WalkDir(repository, folder, visit); err != nil {
+	for _, dir := range []string{"internal", "lockcore", "middleware", "proxy"} {
+		if err := fs.WalkDir(repository, dir, visit); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -110,15 +111,15 @@ func declaredMetrics(t *testing.T) (all []declaration) {
 var (
 	constructor = regexp.MustCompile(`^(NewDesc|(New)?(Counter|Gauge|Histogram)(Vec|Func)?)$`)
 
-	// fileGroups are the values of the parameter name of telemetry.NewFiles, which is part of its metrics' names.
+	// fileGroups lists the name arguments passed to telemetry.NewFiles, which become part of the metric names.
 	fileGroups = []string{"certificate", "keys"}
 )
 
-// metricsIn finds the calls that make a metric. Each has the name and the help text as its first arguments, or in options.
+// metricsIn finds the calls that create a metric. The name and help text are the first two arguments or are in an options struct.
 func metricsIn(file *ast.File) (all []declaration) {
 	values := scope{}
 	for node := range ast.Preorder(file) {
-		values.note(node)
+		values.record(node)
 
 		call, isCall := node.(*ast.CallExpr)
 		if !isCall {
@@ -141,10 +142,10 @@ func metricsIn(file *ast.File) (all []declaration) {
 	return all
 }
 
-// scope has the expression that each name was last given.
+// scope maps each identifier to the expression in its most recent declaration.
 type scope map[string]ast.Expr
 
-func (s scope) note(node ast.Node) {
+func (s scope) record(node ast.Node) {
 	switch n := node.(type) {
 	case *ast.ValueSpec:
 		if len(n.Values) > 0 {
@@ -164,7 +165,7 @@ func (s scope) declaration(arguments []ast.Expr) (m declaration) {
 		}
 	}
 
-	options := s.members(arguments[0])
+	options := s.fields(arguments[0])
 	if len(options) == 0 {
 		m.name = s.text(arguments[0])
 		m.help = s.text(arguments[1])
@@ -173,13 +174,13 @@ func (s scope) declaration(arguments []ast.Expr) (m declaration) {
 
 	m.name = s.text(options["{Name}"])
 	m.help = s.text(options["{Help}"])
-	for label := range s.members(options["{ConstLabels}"]) {
+	for label := range s.fields(options["{ConstLabels}"]) {
 		m.labels = append(m.labels, label)
 	}
 	return m
 }
 
-// text returns the value of a string. An unknown name stands for itself, in braces.
+// text evaluates a string expression. An unknown identifier evaluates to its name in braces.
 func (s scope) text(expression ast.Expr) string {
 	switch e := expression.(type) {
 	case *ast.BasicLit:
@@ -196,7 +197,7 @@ func (s scope) text(expression ast.Expr) string {
 	return ""
 }
 
-// elements returns the elements of a literal slice, map or struct.
+// elements returns the elements of a slice, map or struct literal.
 func (s scope) elements(expression ast.Expr) []ast.Expr {
 	if name, isName := expression.(*ast.Ident); isName {
 		expression = s[name.Name]
@@ -207,13 +208,13 @@ func (s scope) elements(expression ast.Expr) []ast.Expr {
 	return nil
 }
 
-// members returns the elements of a literal map or struct, by the text of their keys.
-func (s scope) members(expression ast.Expr) map[string]ast.Expr {
-	members := map[string]ast.Expr{}
+// fields returns the elements of a map or struct literal, indexed by the text of their keys.
+func (s scope) fields(expression ast.Expr) map[string]ast.Expr {
+	fields := map[string]ast.Expr{}
 	for _, element := range s.elements(expression) {
 		if pair, isPair := element.(*ast.KeyValueExpr); isPair {
-			members[s.text(pair.Key)] = pair.Value
+			fields[s.text(pair.Key)] = pair.Value
 		}
 	}
-	return members
+	return fields
 }
