@@ -142,7 +142,7 @@ func TestRoutes_HistogramsReachTenMinutes(t *testing.T) {
 	}
 }
 
-func TestRoutes_ReloadDropsOnlySeriesOfRemovedRoutes(t *testing.T) {
+func TestRoutes_ReloadDropsOnlySeriesOfRemovedRoutesAndInstances(t *testing.T) {
 	r := newReloadable(t, `/kept: {upstream: "http://kept"}, /old: {upstream: "http://old"}`)
 	r.succeed("/kept", "kept")
 	r.succeed("/old", "old")

@@ -35,7 +35,7 @@ func collectMappings(all map[string]map[string]any, path string, node any) {
 	}
 }
 
-// Generated clients fill in a field's default, which would overwrite a value that the caller meant to leave unchanged.
+// The registry leaves an omitted field unchanged, but a generated client would send the field's default and overwrite it.
 func TestDocument_HasNoDefaultsInBodies(t *testing.T) {
 	for path, schema := range mappings(t) {
 		if value, hasDefault := schema["default"]; hasDefault && strings.Contains(path, "/properties/") {

@@ -38,7 +38,7 @@ func (p *pacedReads) wantStarts(t *testing.T, seconds ...time.Duration) {
 	}
 }
 
-func TestPacer_SerializesReadsAndPausesBetweenThem(t *testing.T) {
+func TestPacer_SerializesReadsAndPausesAsLongAsEachTook(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := newPacedReads()
 		var pages sync.WaitGroup

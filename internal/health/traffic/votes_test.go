@@ -28,8 +28,8 @@ var letters = map[byte]struct {
 	'f': {0, 1, Request{ForRoute: Failed}},
 	'M': {19, 20, Request{ForRoute: Failed}},  // most fail
 	'H': {20, 20, Request{ForRoute: Failed}},  // half of them fail
-	'L': {0, 20, Request{ForRoute: Doubtful}}, // all clients disconnect
-	'l': {1, 20, Request{ForRoute: Doubtful}}, // all but one disconnect
+	'L': {0, 20, Request{ForRoute: Doubtful}}, // all clients disconnect immediately
+	'l': {1, 20, Request{ForRoute: Doubtful}}, // all but one disconnect immediately
 	'e': {0, 1, Request{ForRoute: Doubtful}},  // a single client disconnects early
 	'P': {0, 20, Request{ForRoute: Failed, HidesCustomer: true}},
 	'R': {0, 20, Request{ForAdmission: Doubtful}},
