@@ -54,7 +54,7 @@ func (h *freezable) Reach(ctx context.Context) (reach map[audit.Class]time.Time,
 
 func (*freezable) Close() error { return nil }
 
-func share(t *testing.T, h audit.History, log io.Writer) *Archive {
+func newSharedArchive(t *testing.T, h audit.History, log io.Writer) *Archive {
 	a := Shared(h, "gateway-1", slog.New(slog.NewTextHandler(log, nil)))
 	t.Cleanup(func() {
 		if err := a.Close(); err != nil {
@@ -70,17 +70,17 @@ func add(a *Archive, class audit.Class) *audit.Entry {
 	return e
 }
 
-func ask(t *testing.T, a *Archive, query string) *httptest.ResponseRecorder {
+func getAudit(t *testing.T, a *Archive, query string) *httptest.ResponseRecorder {
 	response := httptest.NewRecorder()
 	a.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/audit?"+query, nil))
 	return response
 }
 
-func TestArchive_WritesEventsOfAnOutageLater(t *testing.T) {
+func TestArchive_WritesQueuedEventsAfterOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, log := &freezable{}, &testkit.Log{}
 		h.frozen.Store(true)
-		a, other := share(t, h, log), share(t, h, io.Discard)
+		a, other := newSharedArchive(t, h, log), newSharedArchive(t, h, io.Discard)
 		early := add(a, audit.Unchanged)
 		time.Sleep(time.Minute)
 
@@ -88,24 +88,24 @@ func TestArchive_WritesEventsOfAnOutageLater(t *testing.T) {
 		a.Add(&audit.Entry{Line: make([]byte, queueBytes)})
 		late, owned := add(a, audit.Renewal), add(a, audit.Ownership)
 		if time.Since(start) != 0 || a.Err() == nil || a.Dropped() != 1 {
-			t.Errorf("took %v, dropped %d, error %v", time.Since(start), a.Dropped(), a.Err())
+			t.Errorf("overflowing the queue: took %v with %d dropped events and error %v, want no delay, 1 dropped event and an error", time.Since(start), a.Dropped(), a.Err())
 		}
-		if got := ask(t, a, "request_id="+early.RequestID); got.Code != http.StatusOK || got.Header().Get(headerIncomplete) == "" {
-			t.Errorf("at the gateway that served it: %d %v", got.Code, got.Header())
+		if got := getAudit(t, a, "request_id="+early.RequestID); got.Code != http.StatusOK || got.Header().Get(headerIncomplete) == "" {
+			t.Errorf("search at the event's own gateway: got status %d and headers %v, want 200 marked as incomplete", got.Code, got.Header())
 		}
-		if got := ask(t, other, "request_id="+early.RequestID); got.Code != http.StatusServiceUnavailable {
-			t.Errorf("at another gateway: %d %s", got.Code, got.Body)
+		if got := getAudit(t, other, "request_id="+early.RequestID); got.Code != http.StatusServiceUnavailable {
+			t.Errorf("search at another gateway: got status %d and body %s, want 503", got.Code, got.Body)
 		}
 
 		h.frozen.Store(false)
 		time.Sleep(time.Minute)
 		if !historytest.Has(t, h, early) || !historytest.Has(t, h, owned) || a.Err() != nil || a.Waiting() != 0 || log.Count("") != 2 {
-			t.Errorf("%d events wait; log:\n%s", a.Waiting(), log)
+			t.Errorf("after the outage: %d events are queued, want none, both events stored, no error and two log lines:\n%s", a.Waiting(), log)
 		}
-		got := ask(t, other, "request_id="+late.RequestID)
+		got := getAudit(t, other, "request_id="+late.RequestID)
 		if got.Body.String() != "[\n]\n" || got.Header().Get(headerDropped) != "1" ||
 			!strings.Contains(got.Header().Get(headerCoverage), "The history begins at 00:00 UTC. At least 1 event was dropped") {
-			t.Errorf("the dropped event: %s %v", got.Body, got.Header())
+			t.Errorf("search for the dropped event: got body %s and headers %v, want an empty list and a report of 1 dropped event", got.Body, got.Header())
 		}
 	})
 }
@@ -118,35 +118,35 @@ func TestArchive_CloseWritesLastEventsOrTimesOut(t *testing.T) {
 			a := Shared(h, "gateway-1", slog.New(slog.DiscardHandler))
 			add(a, audit.Ownership)
 			if err := a.Close(); (err != nil) != frozen || (len(h.entries) == 0) != frozen || time.Since(start) > closeTimeout {
-				t.Errorf("frozen: %t; %v after %v", frozen, err, time.Since(start))
+				t.Errorf("Close with frozen=%t: got error %v after %v, want it to return within closeTimeout and to fail and lose the event only if frozen", frozen, err, time.Since(start))
 			}
 		}
 	})
 }
 
-func TestArchive_PagesThroughWaitingAndStoredEvents(t *testing.T) {
+func TestArchive_PagesThroughQueuedAndStoredEvents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := share(t, &freezable{}, io.Discard)
+		a := newSharedArchive(t, &freezable{}, io.Discard)
 		var got, want []audit.Event
 		for range 10 {
 			want = append(want, add(a, audit.Renewal).Event)
 			time.Sleep(writeInterval / 6)
 		}
 		for cursor, more := "", true; more; more = cursor != "" {
-			response := ask(t, a, "since=1d&limit=3&project="+strings.ToUpper(historytest.Project)+"&cursor="+cursor)
+			response := getAudit(t, a, "since=1d&limit=3&project="+strings.ToUpper(historytest.Project)+"&cursor="+cursor)
 			var page []audit.Event
 			if err := json.Unmarshal(response.Body.Bytes(), &page); err != nil || len(page) > 3 {
-				t.Fatal(response.Body, err)
+				t.Fatalf("reading a page: got %s and error %v, want at most 3 events", response.Body, err)
 			}
 			got, cursor = append(page, got...), response.Header().Get(headerCursor)
 		}
 		if !slices.Equal(got, want) {
-			t.Errorf("got %v, want %v", got, want)
+			t.Errorf("reading all pages: got events %v, want %v", got, want)
 		}
 	})
 }
 
-func TestArchive_ChecksTheQuery(t *testing.T) {
+func TestArchive_ValidatesQuery(t *testing.T) {
 	for query, want := range map[string]string{
 		"since=2026-12-17T02:00:00+01:00":           "[\n]",
 		"since=2026-12-17":                          "[\n]",
@@ -167,13 +167,13 @@ func TestArchive_ChecksTheQuery(t *testing.T) {
 		"since=1h&limit=10001":                      "limit must be",
 		"since=1h&cursor=1.2x":                      "cursor must be",
 	} {
-		if got := ask(t, InMemory(), query).Body.String(); !strings.Contains(got, want) {
+		if got := getAudit(t, InMemory(), query).Body.String(); !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, want %q", query, got, want)
 		}
 	}
 }
 
-// shortPages is a history whose pages end at a position, without having found anything.
+// shortPages is a history whose first page is empty and stops at end. Its second page is empty too.
 type shortPages struct {
 	freezable
 	end audit.Position
@@ -186,16 +186,16 @@ func (h *shortPages) Find(_ context.Context, q audit.Query) (audit.Page, error) 
 	return audit.Page{}, nil
 }
 
-func TestArchive_KeepsWaitingEventsForTheirOwnPage(t *testing.T) {
+func TestArchive_ReturnsQueuedEventOnPageCoveringItsTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &shortPages{end: audit.Position{UnixNano: time.Now().Add(time.Second).UnixNano()}}
-		a := share(t, h, io.Discard)
+		a := newSharedArchive(t, h, io.Discard)
 		synctest.Wait()
 		add(a, audit.Renewal)
 		first, _ := a.Find(t.Context(), audit.Query{})
 		second, _ := a.Find(t.Context(), audit.Query{Before: first.Next})
 		if len(first.Entries) != 0 || len(second.Entries) != 1 {
-			t.Errorf("the pages have %d and %d events", len(first.Entries), len(second.Entries))
+			t.Errorf("the two pages have %d and %d events, want 0 and 1", len(first.Entries), len(second.Entries))
 		}
 	})
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 )
 
-// lossy is a history that reports losses, and counts its writes.
+// lossy is a history that reports losses and counts its writes.
 type lossy struct {
 	freezable
 	losses history.Losses
@@ -28,7 +28,7 @@ func (h *lossy) Append(ctx context.Context, entries []*audit.Entry) error {
 	return h.freezable.Append(ctx, entries)
 }
 
-func TestCoverage_NamesEachLossInItsTime(t *testing.T) {
+func TestCoverage_ReportsLossOnlyToSearchesItAffects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := time.Now()
 		for want, losses := range map[string]history.Losses{
@@ -36,9 +36,9 @@ func TestCoverage_NamesEachLossInItsTime(t *testing.T) {
 			"Gateway host-7 has crashed":     {Silent: []history.SilentGateway{{Gateway: "host-7", Due: now}}},
 			"renewals up to 00:00:00 UTC":    {Removed: map[audit.Class]time.Time{audit.Renewal: now}},
 		} {
-			c, err := share(t, &lossy{losses: losses}, io.Discard).Coverage(t.Context())
+			c, err := newSharedArchive(t, &lossy{losses: losses}, io.Discard).Coverage(t.Context())
 			if err != nil || !strings.Contains(c.String(), want) {
-				t.Errorf("got %q, %v; want %q", c, err, want)
+				t.Errorf("Coverage = %q, %v; want it to contain %q", c, err, want)
 			}
 			later := []*audit.Entry{audit.NewEntry(historytest.Event(audit.Renewal, now.Add(time.Hour)))}
 			for name, search := range map[string]struct {
@@ -46,21 +46,21 @@ func TestCoverage_NamesEachLossInItsTime(t *testing.T) {
 				page       audit.Page
 				incomplete bool
 			}{
-				"an id that isn't found": {audit.Query{RequestID: "id"}, audit.Page{}, true},
-				"an id of a later time":  {audit.Query{RequestID: "id"}, audit.Page{Entries: later}, false},
-				"since before":           {audit.Query{Since: now.Add(-time.Second)}, audit.Page{Entries: later}, true},
-				"since after":            {audit.Query{Since: now.Add(time.Second)}, audit.Page{}, false},
-				"a full, later page":     {audit.Query{}, audit.Page{Entries: later, Next: later[0].Position()}, false},
+				"an ID that isn't found":     {audit.Query{RequestID: "id"}, audit.Page{}, true},
+				"an ID found after the loss": {audit.Query{RequestID: "id"}, audit.Page{Entries: later}, false},
+				"starting before the loss":   {audit.Query{Since: now.Add(-time.Second)}, audit.Page{Entries: later}, true},
+				"starting after the loss":    {audit.Query{Since: now.Add(time.Second)}, audit.Page{}, false},
+				"a full page after the loss": {audit.Query{}, audit.Page{Entries: later, Next: later[0].Position()}, false},
 			} {
 				if got := c.Incomplete(search.query, search.page); strings.Contains(got, want) != search.incomplete {
-					t.Errorf("%s, %s: got %q", want, name, got)
+					t.Errorf("loss %q, search %q: got warning %q, want the loss reported: %t", want, name, got, search.incomplete)
 				}
 			}
 		}
 	})
 }
 
-func TestCoverage_HasOneStartUnlessEventsWereDeleted(t *testing.T) {
+func TestCoverage_ReportsSingleStartTimeUnlessEventsWereDeleted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		at := func(hour time.Duration) time.Time { return time.Now().Add(hour * time.Hour) } // the clock starts at midnight
 		c := Coverage{Shared: true, Reach: map[audit.Class]time.Time{audit.Ownership: at(1), audit.Forwarded: at(3)}}
@@ -79,7 +79,7 @@ func TestCoverage_HasOneStartUnlessEventsWereDeleted(t *testing.T) {
 	})
 }
 
-func TestReadTraffic_WarnsOfLossesButNotOfANewHistory(t *testing.T) {
+func TestReadTraffic_WarnsAboutLossesButNotAboutNewHistory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := time.Now()
 		hourAgo := now.Add(-time.Hour)
@@ -94,7 +94,7 @@ func TestReadTraffic_WarnsOfLossesButNotOfANewHistory(t *testing.T) {
 			"only locks were removed": {history.Losses{Removed: map[audit.Class]time.Time{audit.Renewal: hourAgo}}, ""},
 			"dropped":                 {history.Losses{Unreported: 3}, "3 events were dropped"},
 		} {
-			search := Search{Archive: share(t, &lossy{losses: c.losses}, io.Discard)}
+			search := Search{Archive: newSharedArchive(t, &lossy{losses: c.losses}, io.Discard)}
 			source, err := search.ReadTraffic(t.Context(), audit.Query{Since: now.Add(-2 * time.Hour)}, time.Second, func(*audit.Entry) {})
 			if got := strings.Join(source.Losses, " "); err != nil || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 				t.Errorf("%s: got %q and the error %v, want %q", name, got, err, c.want)
@@ -103,21 +103,21 @@ func TestReadTraffic_WarnsOfLossesButNotOfANewHistory(t *testing.T) {
 	})
 }
 
-func TestCoverage_NamesWhatMemoryHasDropped(t *testing.T) {
+func TestCoverage_ReportsEventsEvictedFromMemory(t *testing.T) {
 	a := &Archive{recent: newRecentEntries(1, recentBytes)}
 	for _, want := range []bool{false, true} {
 		add(a, audit.Renewal)
 		c, _ := a.Coverage(t.Context())
 		if got := c.Incomplete(audit.Query{}, audit.Page{}); (got != "") != want {
-			t.Errorf("got %q, want a loss: %t", got, want)
+			t.Errorf("Incomplete = %q, want a loss reported: %t", got, want)
 		}
 	}
 }
 
-func TestWriter_SeldomWritesWhileIdle(t *testing.T) {
+func TestWriter_RarelyWritesWhileIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &lossy{}
-		a := share(t, h, io.Discard)
+		a := newSharedArchive(t, h, io.Discard)
 		time.Sleep(time.Hour - time.Second)
 		if got := h.writes.Swap(0); got != 12 {
 			t.Errorf("%d writes in an idle hour, want 12", got)
@@ -125,7 +125,7 @@ func TestWriter_SeldomWritesWhileIdle(t *testing.T) {
 		add(a, audit.Ownership)
 		time.Sleep(5 * time.Second)
 		if got := h.writes.Load(); got != 3 {
-			t.Errorf("%d writes, want the event's and two more, for the room of its lease", got)
+			t.Errorf("5 s after an event: got %d writes, want 3: one for the event and two that can free space for its lease", got)
 		}
 	})
 }

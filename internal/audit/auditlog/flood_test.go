@@ -36,12 +36,12 @@ func TestFlood_IsSummarized(t *testing.T) {
 			t.Error(err)
 		}
 		if out.Count("") != 2 || out.Count(`"requests":950,`) != 1 || out.Count(`"requests":50,`) != 1 {
-			t.Errorf("%s", out)
+			t.Errorf("got log:\n%s\nwant only two summaries, of 950 and 50 requests", out)
 		}
 	})
 }
 
-func TestFlood_GivesEachCallerItsFirstEventsWithinBounds(t *testing.T) {
+func TestFlood_RecordsEachCallersFirstEventsUpToLimits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := New(io.Discard, Config{Keep: func(*audit.Entry) {}})
 		defer a.Close(t.Context()) //nolint:errcheck // can't fail without a file
@@ -60,7 +60,7 @@ func TestFlood_GivesEachCallerItsFirstEventsWithinBounds(t *testing.T) {
 			return events
 		}
 		if busy, other := send(-1, 1, 70), send(-1, 2, 5); busy != floodEvents || other != callerEvents {
-			t.Errorf("the busy user got %d events, the other one %d", busy, other)
+			t.Errorf("the busy user got %d events, the other user %d; want %d and %d", busy, other, floodEvents, callerEvents)
 		}
 		time.Sleep(floodPeriod + time.Second)
 		all := crowd(0)
@@ -76,7 +76,7 @@ func TestFlood_GivesEachCallerItsFirstEventsWithinBounds(t *testing.T) {
 	})
 }
 
-func TestFlood_OverQuotaGetsMoreEventsWithinTheGatewaysBound(t *testing.T) {
+func TestFlood_RecordsExtraOverQuotaEventsUpToGatewayLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := New(io.Discard, Config{Keep: func(*audit.Entry) {}})
 		defer a.Close(t.Context()) //nolint:errcheck // can't fail without a file
@@ -94,7 +94,7 @@ func TestFlood_OverQuotaGetsMoreEventsWithinTheGatewaysBound(t *testing.T) {
 			}
 
 			if events[0] != quotaEvents || events[19] != floodEvents || all != 20*floodEvents+maxQuotaEvents {
-				t.Errorf("period %d: 20 projects got %v events; want %d for the first, %d for the last, and %d extra ones in all",
+				t.Errorf("period %d: 20 projects got %v events; want %d for the first, %d for the last, and %d extra events in total",
 					period, events, quotaEvents, floodEvents, maxQuotaEvents)
 			}
 			time.Sleep(floodPeriod + time.Second)
@@ -115,11 +115,11 @@ func TestFlood_OverQuotaIsSummarizedOnlyInTheHistory(t *testing.T) {
 	})
 	kept := archive.Recent()
 	if summary := kept[len(kept)-1]; out.Count("") != quotaEvents+450 || len(kept) != quotaEvents+1 || summary.Requests != 450 || summary.ProjectID != "p" {
-		t.Errorf("%d lines and %d events, the last one %s", out.Count(""), len(kept), summary.Line)
+		t.Errorf("got %d log lines and %d history events ending in %s, want a line per request and a final summary of 450 requests for project p", out.Count(""), len(kept), summary.Line)
 	}
 }
 
-func TestFlood_KnownKeyGetsMoreLinesButNoMoreEvents(t *testing.T) {
+func TestFlood_KnownKeyGetsExtraLogLinesButNoExtraHistoryEvents(t *testing.T) {
 	const sent = quotaEvents + 450
 	for name, c := range map[string]struct {
 		projects int
@@ -159,7 +159,7 @@ func TestFlood_KnownKeyGetsMoreLinesButNoMoreEvents(t *testing.T) {
 	}
 }
 
-// wantFlood checks how many requests have an entry of their own, and that summaries count the rest.
+// wantFlood checks how many requests have their own entry and that summaries count the rest.
 func wantFlood(t *testing.T, name string, entries []*audit.Entry, wantOwn, wantAll int) {
 	t.Helper()
 	own, summarized := 0, 0
@@ -171,6 +171,6 @@ func wantFlood(t *testing.T, name string, entries []*audit.Entry, wantOwn, wantA
 	}
 
 	if own != wantOwn || own+summarized != wantAll {
-		t.Errorf("%s has %d requests and summaries of %d; want %d, and %d in all", name, own, summarized, wantOwn, wantAll)
+		t.Errorf("%s has %d individual and %d summarized requests, want %d individual and %d in total", name, own, summarized, wantOwn, wantAll)
 	}
 }

@@ -15,20 +15,20 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// eventKinds says which events may wait for more. A crash would lose those.
+// eventKinds lists which events may be delayed for batching. A crash would lose the delayed events.
 var eventKinds = map[string]struct {
 	event   audit.Event
 	mayWait bool
 }{
-	"a forwarded request":       {audit.Event{Operation: audit.Forward, Status: http.StatusOK}, true},
-	"a fenced request":          {audit.Event{Operation: audit.Forward, Status: http.StatusOK, LockKey: "report"}, false},
-	"a refusal":                 {audit.Event{Operation: audit.Forward, Status: http.StatusTooManyRequests, Code: "rate_limited"}, false},
-	"an error of the API":       {audit.Event{Operation: audit.Forward, Status: http.StatusNotFound}, false},
-	"a response that broke off": {audit.Event{Operation: audit.Forward, Status: http.StatusOK, Code: "response_incomplete"}, false},
-	"a summary":                 {audit.Event{Operation: audit.Forward, Status: http.StatusOK, Summary: "9 more"}, false},
-	"a list of locks":           {audit.Event{Operation: "list", Status: http.StatusOK}, false},
-	"an acquire":                {audit.Event{Operation: "acquire", Status: http.StatusCreated, LockKey: "report"}, false},
-	"a change of the registry":  {audit.Event{Operation: "registry", Status: http.StatusOK}, false},
+	"a forwarded request":     {audit.Event{Operation: audit.Forward, Status: http.StatusOK}, true},
+	"a fenced request":        {audit.Event{Operation: audit.Forward, Status: http.StatusOK, LockKey: "report"}, false},
+	"a refusal":               {audit.Event{Operation: audit.Forward, Status: http.StatusTooManyRequests, Code: "rate_limited"}, false},
+	"an API error":            {audit.Event{Operation: audit.Forward, Status: http.StatusNotFound}, false},
+	"an interrupted response": {audit.Event{Operation: audit.Forward, Status: http.StatusOK, Code: "response_incomplete"}, false},
+	"a summary":               {audit.Event{Operation: audit.Forward, Status: http.StatusOK, Summary: "9 more"}, false},
+	"a list of locks":         {audit.Event{Operation: "list", Status: http.StatusOK}, false},
+	"an acquire":              {audit.Event{Operation: "acquire", Status: http.StatusCreated, LockKey: "report"}, false},
+	"a registry change":       {audit.Event{Operation: "registry", Status: http.StatusOK}, false},
 }
 
 func TestLog_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
@@ -41,7 +41,7 @@ func TestLog_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
 			l.Add(c.event)
 			time.Sleep(5 * time.Millisecond)
 			if waits := out.Count("") == 0; waits != c.mayWait {
-				t.Errorf("the line of %s still waits after 5 ms: %t, want %t", name, waits, c.mayWait)
+				t.Errorf("the log line for %s is still unwritten after 5 ms: %t, want %t", name, waits, c.mayWait)
 			}
 		})
 	}
@@ -50,7 +50,7 @@ func TestLog_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
 func TestArchive_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
 	for name, c := range eventKinds {
 		synctest.Test(t, func(t *testing.T) {
-			a := share(t, &freezable{}, io.Discard)
+			a := newSharedArchive(t, &freezable{}, io.Discard)
 			synctest.Wait()
 
 			for round := range 3 {
@@ -64,7 +64,7 @@ func TestArchive_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
 
 				want := writeInterval
 				if c.mayWait {
-					want = 750 * time.Millisecond // the manual promises a second
+					want = 750 * time.Millisecond // the manual guarantees at most a second
 				}
 				if took := time.Since(added); took != want {
 					t.Errorf("round %d: %s reached the history after %v, want %v", round, name, took, want)

@@ -17,7 +17,8 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history"
 )
 
-// busy is a history in which a page of forwarded requests takes a while, and covers only some time.
+// busy is a history that takes pageTime to return a page of forwarded requests. If the query limits the scan, a page
+// covers at most pageSpan.
 type busy struct {
 	lossy
 	pageTime, pageSpan time.Duration
@@ -45,7 +46,7 @@ func (h *busy) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 	return page, err
 }
 
-// failedRequests returns the events of the last ten minutes, at a steady rate.
+// failedRequests returns events for 503 responses, evenly spaced over the last ten minutes.
 func failedRequests(route string, every time.Duration) (entries []*audit.Entry) {
 	for ago := every; ago <= 10*time.Minute; ago += every {
 		entries = append(entries, audit.NewEntry(audit.Event{
@@ -55,7 +56,7 @@ func failedRequests(route string, every time.Duration) (entries []*audit.Entry) 
 	return entries
 }
 
-func TestRecentFailures_NameTheSpanThatTheirLimitsAllow(t *testing.T) {
+func TestRecentFailures_ReportsTimeRangeActuallySearched(t *testing.T) {
 	for name, c := range map[string]struct {
 		every, pageTime, pageSpan time.Duration
 		losses                    history.Losses
@@ -72,7 +73,7 @@ func TestRecentFailures_NameTheSpanThatTheirLimitsAllow(t *testing.T) {
 			h.entries = failedRequests("/a", c.every)
 			h.losses = c.losses
 
-			got, err := Search{Archive: share(t, h, io.Discard), Forwarded: configs.AuditErrors}.RecentFailures(t.Context())
+			got, err := Search{Archive: newSharedArchive(t, h, io.Discard), Forwarded: configs.AuditErrors}.RecentFailures(t.Context())
 			if err != nil || !strings.HasPrefix(got, "In the last "+c.want) {
 				t.Errorf("%s: got %q and the error %v, want %q", name, got, err, c.want)
 			}
@@ -80,7 +81,7 @@ func TestRecentFailures_NameTheSpanThatTheirLimitsAllow(t *testing.T) {
 	}
 }
 
-func TestRecentFailures_FollowThePolicyAndTheSetting(t *testing.T) {
+func TestRecentFailures_RespectsPolicyAndAuditSetting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		routes, err := policy.Parse("policy.yaml", []byte("routes: {/a: {auth: required}, /poll: {auth: required, alarm: false}}"))
 		if err != nil {

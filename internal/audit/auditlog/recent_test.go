@@ -19,7 +19,7 @@ func TestRecent_IsBounded(t *testing.T) {
 			r.add(&audit.Entry{Line: make([]byte, size)})
 		}
 		if got := r.snapshot(); !slices.EqualFunc(got, c.kept, func(e *audit.Entry, size int) bool { return len(e.Line) == size }) {
-			t.Errorf("%s: %d lines of %d bytes, want %v", name, len(got), r.bytes, c.kept)
+			t.Errorf("%s: kept %d lines totaling %d bytes, want lines of sizes %v", name, len(got), r.bytes, c.kept)
 		}
 	}
 }
