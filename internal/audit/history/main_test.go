@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// TestMain uses zstd once. It creates its channels at the first use, and those made in a synctest bubble fail in the next.
+// TestMain initializes zstd outside any synctest bubble. zstd creates its channels on first use, and channels created
+// in one bubble can't be used in another.
 func TestMain(m *testing.M) {
 	if _, err := decompressor().DecodeAll(compressor().EncodeAll([]byte("event"), nil), nil); err != nil {
 		panic(err)

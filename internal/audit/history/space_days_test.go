@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history"
 )
 
-// serverWithDays is a server on which deleting days of usage frees space.
+// serverWithDays is a server on which deleting daily usage data frees space.
 type serverWithDays struct {
 	*server
 	dayEvictions int
@@ -22,12 +22,12 @@ func (s *serverWithDays) EvictDays(context.Context, *slog.Logger) (bool, error) 
 	return true, nil
 }
 
-// Days have nearly filled a server that hides its limit. Halving the history ends each shortage, but the history grows
-// back, and each new shortage costs locks.
-func TestShortage_ThatKeepsReturningCostsDays(t *testing.T) {
+// Daily usage data has nearly filled a server that doesn't report its capacity. Halving the history ends each shortage,
+// but the history grows back, and each new shortage makes lock requests fail.
+func TestShortage_EvictsDailyUsageWhenRecurring(t *testing.T) {
 	for name, c := range map[string]struct {
 		size, spare int64
-		want        []int // calls of EvictDays so far, after each shortage
+		want        []int // cumulative EvictDays calls after each shortage
 	}{
 		"default history": {4 << 20, history.Unlimited, []int{0, 1, 2}},
 		"small history":   {1 << 20, history.Unlimited, []int{0, 1, 2}},
@@ -42,14 +42,14 @@ func TestShortage_ThatKeepsReturningCostsDays(t *testing.T) {
 			for i, want := range c.want {
 				s.fill(t, h, audit.Renewal)
 				s.space.Full = true
-				for range 2 { // one shortage can have several signs
+				for range 2 { // several writes can see the same shortage
 					_ = h.Append(t.Context(), nil)
 				}
 				s.space.Full = false
 				time.Sleep(2 * time.Minute)
 
 				if s.dayEvictions != want {
-					t.Errorf("%s, shortage %d: days gave way %d times, want %d", name, i+1, s.dayEvictions, want)
+					t.Errorf("%s, shortage %d: daily usage was evicted %d times, want %d", name, i+1, s.dayEvictions, want)
 				}
 			}
 		})

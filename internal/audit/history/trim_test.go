@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestSurplus(t *testing.T) {
+func TestSurplus_SelectsSegmentsToRemove(t *testing.T) {
 	segments := []Segment{
 		{Name: "ownership:1", Last: 1, Size: 100}, {Name: "ownership:2", Last: 2, Size: 200},
 		{Name: "renewal:1", Last: 3, Size: 10}, {Name: "forwarded:1", Last: 4, Size: 300}, {Name: "renewal:2", Last: 5, Size: 50},
@@ -19,7 +19,7 @@ func TestSurplus(t *testing.T) {
 	} {
 		got := limits{now: time.UnixMicro(9), age: time.Hour, size: size}.surplus(segments)
 		if !slices.EqualFunc(got, want, func(s Segment, name string) bool { return s.Name == name }) {
-			t.Errorf("size %d: %v are removed, want %v", size, got, want)
+			t.Errorf("size limit %d: got surplus segments %v, want %v", size, got, want)
 		}
 	}
 }
