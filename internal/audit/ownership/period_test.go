@@ -31,18 +31,18 @@ func TestPeriods(t *testing.T) {
 
 	type periodSummary struct {
 		fence    int64
-		end      int // seconds; -1: none
+		end      int // seconds since start, or -1 if the lease hasn't ended
 		ending   Ending
 		renewals int
 	}
 	for name, c := range map[string]struct {
 		events []audit.Event
-		held   int64 // fencing token of the current lease; 0: free
+		held   int64 // fencing token of the current lease, or 0 if the lock is free
 		want   []periodSummary
 	}{
 		"held":                         {[]audit.Event{acquire(0, 1), renew(3, 1, 0), renew(6, 1, 0)}, 1, []periodSummary{{1, -1, NotEnded, 2}}},
 		"released":                     {[]audit.Event{acquire(0, 1), {Time: at(4), Operation: "release", Status: 204, FencingToken: 1}}, 0, []periodSummary{{1, 4, Released, 0}}},
-		"another's release":            {[]audit.Event{acquire(0, 1), {Time: at(4), Operation: "release", Status: 409, Code: "lock_ownership_lost"}}, 1, []periodSummary{{1, -1, NotEnded, 0}}},
+		"release by a non-owner":       {[]audit.Event{acquire(0, 1), {Time: at(4), Operation: "release", Status: 409, Code: "lock_ownership_lost"}}, 1, []periodSummary{{1, -1, NotEnded, 0}}},
 		"freed":                        {[]audit.Event{acquire(0, 1), {Time: at(4), Operation: "force_release", Status: 204, FencingToken: 1}}, 0, []periodSummary{{1, 4, Freed, 0}}},
 		"expired":                      {[]audit.Event{acquire(0, 1)}, 0, []periodSummary{{1, 10, Expired, 0}}},
 		"expired, then held":           {[]audit.Event{acquire(0, 1), acquire(20, 2)}, 2, []periodSummary{{1, 10, Expired, 0}, {2, -1, NotEnded, 0}}},
@@ -72,19 +72,19 @@ func TestPeriods(t *testing.T) {
 			}
 			got := ev.Periods()
 			if len(got) != len(c.want) {
-				t.Fatalf("got %+v", got)
+				t.Fatalf("got periods %+v, want %+v", got, c.want)
 			}
 			for i, want := range c.want {
 				if got[i].Fence != want.fence || got[i].Ending != want.ending || len(got[i].Renewals) != want.renewals ||
 					want.end >= 0 && !got[i].End.Equal(at(want.end)) {
-					t.Errorf("got %+v, want %+v", got[i], want)
+					t.Errorf("period %d: got %+v, want %+v", i, got[i], want)
 				}
 			}
 		})
 	}
 }
 
-func TestPeriods_LeaveOutReservations(t *testing.T) {
+func TestPeriods_ExcludeReservations(t *testing.T) {
 	now := time.Now()
 	reservation := lockcore.Result{Verdict: lockcore.Observed, Holder: "next in line", FencingToken: 2, AcquiredAt: now, ExpiresAt: now}
 	refused := &audit.Entry{Event: audit.Event{Status: 409, Holder: "next in line", FencingToken: 1, AcquiredAt: stamp(now), ExpiresAt: stamp(now)}}
@@ -93,7 +93,7 @@ func TestPeriods_LeaveOutReservations(t *testing.T) {
 	}
 }
 
-func TestPeriods_OwnersEarlyRefusalRulesOutAnExpiry(t *testing.T) {
+func TestPeriods_LeaseIsNotExpiredIfOwnerWasRefusedEarlier(t *testing.T) {
 	for script, want := range map[string]Ending{
 		"free-all, 10 renew w1":                  Unknown,
 		"10 renew w2":                            Expired,
@@ -101,7 +101,7 @@ func TestPeriods_OwnersEarlyRefusalRulesOutAnExpiry(t *testing.T) {
 		"behind, 29.6 renew w1":                  Expired,
 		"1 release w1, 2 renew w1, 3 acquire w1": Expired,
 	} {
-		s := scene{gateway: "exact", skews: map[string]time.Duration{"behind": -3 * time.Second}}
+		s := scenario{gateway: "exact", skews: map[string]time.Duration{"behind": -3 * time.Second}}
 		s.play("0 acquire w1, " + script)
 
 		all := Evidence{Events: s.events, Current: &lockcore.Result{}, ReadAt: s.events[0].Time.Add(time.Hour)}.Periods()
