@@ -12,7 +12,7 @@ import (
 
 func times(n int, e audit.Event) []audit.Event { return slices.Repeat([]audit.Event{e}, n) }
 
-func TestFailures_SayOnlyWhatIsTrue(t *testing.T) {
+func TestFailures_SentenceReportsAccurateCounts(t *testing.T) {
 	pay := audit.Event{Method: "POST", Path: "/orders/17/pay", Route: "/", Status: 502}
 	poll := audit.Event{Method: "GET", Path: "/poll", Route: "/poll", Status: 503}
 	left := audit.Event{Status: 499, Code: "client_left", DurationMS: 2000}
@@ -23,8 +23,8 @@ func TestFailures_SayOnlyWhatIsTrue(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		events  []audit.Event
-		ignored string // a route
-		want    string // after "In the last 5 minutes, "
+		ignored string // route whose alarm is turned off
+		want    string // text that follows "In the last 5 minutes, "
 	}{
 		"nine":          {slices.Concat(times(9, pay), noFailures), "", ""},
 		"ten":           {tenPayments, "", "10 requests failed; all of them were POST /orders/{id}/pay."},
@@ -35,10 +35,10 @@ func TestFailures_SayOnlyWhatIsTrue(t *testing.T) {
 		"a flood": {
 			append(times(10, pay), summary(90, 502, "")), "", "100 requests failed; at least 10 of them were POST /orders/{id}/pay.",
 		},
-		"a flood that may be of a route without an alarm": {
+		"a flood that may belong to an ignored route": {
 			append(times(10, pay), summary(90, 503, "")), "/poll", "at least 10 requests failed; at least 10 of them were POST /orders/{id}/pay.",
 		},
-		"a flood of clients that left": {
+		"a flood of client disconnects": {
 			append(times(10, left), summary(90, 499, "p")), "", "at least 10 requests failed; at least 10 of them were GET /a.",
 		},
 	} {
@@ -62,7 +62,7 @@ func TestFailureStatuses_SelectEveryFailure(t *testing.T) {
 		for _, code := range []string{"", "client_left"} {
 			e := entry(audit.Event{Status: status, Code: code, DurationMS: 5000})
 			if hasFailed(&e.Event) && !(audit.Query{AnyStatus: FailureStatuses}).Matches(e) {
-				t.Errorf("a request with the status %d has failed, but FailureStatuses lacks that", status)
+				t.Errorf("status %d counts as a failure, but FailureStatuses doesn't select it", status)
 			}
 		}
 	}

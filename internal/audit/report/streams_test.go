@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
-// ended returns the end event of a stream that has arrived at the start.
+// ended returns the end event of a stream that began at the start time.
 func ended(path, by string, seconds int) audit.Event {
 	return audit.Event{
 		RequestID: fmt.Sprint(path, seconds), Operation: audit.Stream, Time: start.Add(time.Duration(seconds) * time.Second),
@@ -49,11 +49,11 @@ func TestStreams_NeverCountAsRequests(t *testing.T) {
 			wantTotal, gotTotal := want.Table(OrderRequests, 1).Total, got.Table(OrderRequests, 1).Total
 			gotTotal.Streams = wantTotal.Streams
 			if gotTotal != wantTotal || !slices.Equal(got.Caveats, want.Caveats) {
-				t.Errorf("%s by %s: end events change the total to %+v, lacking %q; want %+v, lacking %q", name, by, gotTotal, got.Caveats, wantTotal, want.Caveats)
+				t.Errorf("%s by %s: end events change the total to %+v with caveats %q, want %+v with caveats %q", name, by, gotTotal, got.Caveats, wantTotal, want.Caveats)
 			}
 		}
 
-		if got, want := tried(withEnds), tried(requests); !reflect.DeepEqual(got, want) {
+		if got, want := trialOutcome(withEnds), trialOutcome(requests); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: end events change a trial to %+v, want %+v", name, got, want)
 		}
 	}
@@ -67,8 +67,8 @@ func TestStreams_NeverCountAsRequests(t *testing.T) {
 	}
 }
 
-// tried returns the outcome of a trial, which is nil if the events can't tell.
-func tried(events []audit.Event) *Outcome {
+// trialOutcome returns the outcome of a trial limit of one request per minute, or nil if the events aren't enough to tell.
+func trialOutcome(events []audit.Event) *Outcome {
 	trial := NewTrial(Spec{}, Limit{"requests_per_minute", 1})
 	for _, e := range events {
 		trial.Add(entry(e))
@@ -77,7 +77,7 @@ func tried(events []audit.Event) *Outcome {
 	return outcome
 }
 
-func TestStreams_AreAddedUpByRow(t *testing.T) {
+func TestStreams_AreTotaledPerRow(t *testing.T) {
 	broken := ended("/chat", eventcode.ByAPI, 1)
 	broken.Operation = audit.Forward
 	broken.Code = eventcode.Incomplete
@@ -108,7 +108,7 @@ func TestStreams_AreAddedUpByRow(t *testing.T) {
 	}
 }
 
-func TestStreams_HaveATableOnlyIfOneHasEnded(t *testing.T) {
+func TestStreams_TableAppearsOnlyIfAStreamEnded(t *testing.T) {
 	if table := build(Spec{By: ByProject}, Source{}, onlyCredits).Table(OrderRequests, 1); table.Streams != nil || len(table.Rows) > 0 {
 		t.Errorf("an end event with only credits gives the rows %+v and the streams %+v, want neither", table.Rows, table.Streams)
 	}
@@ -119,7 +119,7 @@ func TestStreams_HaveATableOnlyIfOneHasEnded(t *testing.T) {
 	}
 }
 
-func TestStreams_SayWhatTheyLack(t *testing.T) {
+func TestStreams_WarnAboutMissingData(t *testing.T) {
 	cut := ended("/chat", eventcode.ByPolicy, 9)
 	for want, r := range map[string]*Report{
 		"filtered fields: 40 streams": build(Spec{Filter: audit.Query{PathPrefix: "/chat"}}, Source{}, cut, endedFlood(40)),

@@ -9,11 +9,11 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-func TestReport_OneSendersErrorsGetRows(t *testing.T) {
+func TestReport_404GetsOwnRowWhenFilteredToOneSender(t *testing.T) {
 	missing := audit.Event{Status: 404, ProjectID: "p", KeyID: "k", UserID: "u", Client: "c", Plan: "free"}
 	for _, c := range []struct {
-		question Spec
-		want     string
+		spec Spec
+		want string
 	}{
 		{Spec{Filter: audit.Query{ProjectID: "p"}}, "GET /a"},
 		{Spec{Filter: audit.Query{KeyID: "k"}}, "GET /a"},
@@ -22,9 +22,9 @@ func TestReport_OneSendersErrorsGetRows(t *testing.T) {
 		{Spec{HasProject: true}, "GET /a"},
 		{Spec{Filter: audit.Query{Plan: "free"}}, unknownPaths.Name},
 	} {
-		c.question.By = ByEndpoint
-		if got := counted(build(c.question, Source{}, missing)); !strings.HasPrefix(got, c.want) {
-			t.Errorf("%+v: a 404 is in the row %q, want %q", c.question, got, c.want)
+		c.spec.By = ByEndpoint
+		if got := counted(build(c.spec, Source{}, missing)); !strings.HasPrefix(got, c.want) {
+			t.Errorf("%+v: a 404 is in the row %q, want %q", c.spec, got, c.want)
 		}
 	}
 }
@@ -32,7 +32,7 @@ func TestReport_OneSendersErrorsGetRows(t *testing.T) {
 func TestReport_HeadingSaysIfTrafficHasStopped(t *testing.T) {
 	const rate = "2 requests from 04:51 to 04:56 UTC, 24 an hour"
 	for name, c := range map[string]struct {
-		end, now time.Duration // after the start
+		end, now time.Duration // offsets from the start time
 		want     string
 	}{
 		"still going":   {5*time.Minute + 59*time.Second, 6 * time.Minute, rate + ". "},
@@ -47,18 +47,18 @@ func TestReport_HeadingSaysIfTrafficHasStopped(t *testing.T) {
 	}
 }
 
-func TestSteps_CoverWhatWasSearched(t *testing.T) {
+func TestSteps_CoverSearchedTimeRange(t *testing.T) {
 	early := audit.Event{Time: start.Add(-time.Second), DurationMS: 100_000}
 	late := audit.Event{Time: start.Add(2 * time.Minute)}
 	for name, c := range map[string]struct {
 		source Source
 		events []audit.Event
-		want   string // a partial step has a ~
+		want   string // ~ marks a partial step
 	}{
-		"whole minutes":            {Source{End: start.Add(3 * time.Minute)}, []audit.Event{{}, late}, "04:51=1 04:52=0 04:53=1"},
-		"up to now":                {Source{End: start.Add(150 * time.Second)}, []audit.Event{late}, "04:53=1~"},
-		"an arrival before it":     {Source{End: start.Add(time.Minute * 2)}, []audit.Event{early, {}}, "04:51=1 04:52=0"},
-		"a search that ended soon": {Source{End: start.Add(3 * time.Minute), ReadBackTo: start.Add(time.Second)}, []audit.Event{late}, "04:51=0~ 04:52=0 04:53=1"},
+		"whole minutes":               {Source{End: start.Add(3 * time.Minute)}, []audit.Event{{}, late}, "04:51=1 04:52=0 04:53=1"},
+		"up to now":                   {Source{End: start.Add(150 * time.Second)}, []audit.Event{late}, "04:53=1~"},
+		"an arrival before the range": {Source{End: start.Add(time.Minute * 2)}, []audit.Event{early, {}}, "04:51=1 04:52=0"},
+		"a truncated search":          {Source{End: start.Add(3 * time.Minute), ReadBackTo: start.Add(time.Second)}, []audit.Event{late}, "04:51=0~ 04:52=0 04:53=1"},
 	} {
 		var got []string
 		for _, step := range build(Spec{By: ByStatus, HasChart: true, Filter: audit.Query{Since: start}}, c.source, c.events...).Steps(75) {
