@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-func TestMarks_AreThoseOfStoredEvents(t *testing.T) {
+func TestConstants_MatchValuesInStoredEvents(t *testing.T) {
 	for _, mark := range []struct{ got, released any }{
 		{StatusClientLeft, 499},
 		{Incomplete, "response_incomplete"},
 		{OnlyInTheLog, "; the audit log has each of them"},
 	} {
 		if mark.got != mark.released {
-			t.Errorf("a mark is now %#v, but stored events and older gateways have %#v: change it back", mark.got, mark.released)
+			t.Errorf("a constant is now %#v, but stored events and older gateways use %#v: change it back", mark.got, mark.released)
 		}
 	}
 }
@@ -33,7 +33,7 @@ func TestHasFailed(t *testing.T) {
 		{499, "client_left", LongWait - 1, false},
 	} {
 		if got := HasFailed(c.status, c.code, c.took); got != c.want {
-			t.Errorf("status %d with the code %q, after %v: failed is %v, want %v", c.status, c.code, c.took, got, c.want)
+			t.Errorf("HasFailed(%d, %q, %v) = %v, want %v", c.status, c.code, c.took, got, c.want)
 		}
 	}
 }

@@ -22,7 +22,7 @@ func TestMatches(t *testing.T) {
 		{traceparent, traceparent, true},
 		{long, Cut(long), true},
 		{Cut(long), Cut(long), true},
-		{"a\xff", "a\ufffd", true}, // as JSON has it
+		{"a\xff", "a\ufffd", true}, // JSON encoding replaces invalid UTF-8
 		{"X-Request-Id: import-7", "import-7", true},
 		{"traceparent: " + traceparent, bare, true},
 		{`{"error":"No key: send one.","code":"unauthorized","request_id":"` + dashed + `"}`, dashed, true},
