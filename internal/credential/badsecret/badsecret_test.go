@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestRandomSecrets_AreNotMistaken(t *testing.T) {
+func TestRandomSecrets_AreNotFlagged(t *testing.T) {
 	const lower = "abcdefghijklmnopqrstuvwxyz0123456789"
 	const letters = lower + "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 

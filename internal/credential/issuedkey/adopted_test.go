@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestFormOf_TellsTokensFromKeysWithDots(t *testing.T) {
+func TestFormOf_DistinguishesTokensFromKeysWithDots(t *testing.T) {
 	token := func(header string) string {
 		return base64.RawURLEncoding.EncodeToString([]byte(header)) + ".e30.c2lnbmF0dXJl"
 	}
@@ -31,7 +31,7 @@ func TestFormOf_TellsTokensFromKeysWithDots(t *testing.T) {
 }
 
 func TestParseHash_ReadsHexAndBase64(t *testing.T) {
-	hash := Hash{0xfb, 0xff, 0xfe, 31: 1} // its base64 has both special characters
+	hash := Hash{0xfb, 0xff, 0xfe, 31: 1} // encodes to base64 with both + and / (or - and _)
 	texts := []string{fmt.Sprintf("%x", hash), fmt.Sprintf("%X", hash), fmt.Sprintf(`\x%x`, hash)}
 	for _, encoding := range []*base64.Encoding{base64.StdEncoding, base64.RawStdEncoding, base64.URLEncoding, base64.RawURLEncoding} {
 		texts = append(texts, encoding.EncodeToString(hash[:]))

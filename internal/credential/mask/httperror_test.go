@@ -19,18 +19,18 @@ func TestHTTPError_HidesTheResponse(t *testing.T) {
 	} {
 		_, err := http.ReadResponse(bufio.NewReader(strings.NewReader(response)), nil)
 		if err == nil {
-			t.Fatalf("net/http accepts %q", response)
+			t.Fatalf("net/http accepted %q, want a parse error", response)
 		}
 		if got := HTTPError(fmt.Errorf("context: %w", err)); got.Error() != "invalid HTTP response" {
-			t.Errorf("%q: %v", response, got)
+			t.Errorf("response %q: got error %q, want \"invalid HTTP response\"", response, got)
 		}
 	}
 }
 
 func TestHTTPError_HidesTheURL(t *testing.T) {
 	err := &url.Error{Op: "Get", URL: "https://a/?the-secret", Err: io.EOF}
-	if got := HTTPError(err); got != io.EOF { //nolint:errorlint // exactly the cause, without the URL around it
-		t.Errorf("got %v", got)
+	if got := HTTPError(err); got != io.EOF { //nolint:errorlint // must be the cause itself, not a wrapper that contains the URL
+		t.Errorf("HTTPError(%v) = %v, want a bare io.EOF", err, got)
 	}
 }
 
@@ -38,7 +38,7 @@ func TestHTTPError_KeepsOtherErrors(t *testing.T) {
 	known := errors.New("known")
 	for _, err := range []error{io.EOF, fmt.Errorf("more: %w", io.ErrUnexpectedEOF), &net.OpError{Op: "dial", Err: errors.New("refused")}, fmt.Errorf("more: %w", known)} {
 		if got := HTTPError(err, known); !errors.Is(got, err) {
-			t.Errorf("%v became %v", err, got)
+			t.Errorf("HTTPError(%v) = %v, want the original error", err, got)
 		}
 	}
 }

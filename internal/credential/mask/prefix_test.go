@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 )
 
-func TestWidenPrefix_MatchesTheMaskedNameWhereverTheKeyIsCut(t *testing.T) {
+func TestWidenPrefix_MatchesMaskedNameWhereverKeyIsTruncated(t *testing.T) {
 	jwt := "eyJhbGciOiJIUzI1NiJ9.eyJhIjoxfQ." + strings.Repeat("x", 43)
 
 	for _, c := range []struct {

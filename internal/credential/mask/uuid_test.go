@@ -14,7 +14,7 @@ func TestTokensAndUUIDs(t *testing.T) {
 		"/reports/2026-12-31/deadbeef":                      "/reports/2026-12-31/deadbeef",
 	} {
 		if got := TokensAndUUIDs(path); got != want {
-			t.Errorf("%s: got %s, want %s", path, got, want)
+			t.Errorf("TokensAndUUIDs(%q) = %q, want %q", path, got, want)
 		}
 	}
 }
