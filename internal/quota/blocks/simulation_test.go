@@ -32,10 +32,10 @@ func simulateSeeds(t *testing.T, from, to uint64) {
 
 const (
 	clientsPerGateway = 3
-	burst             = 4 * time.Second // a minute of the store's clock ends within it
+	burst             = 4 * time.Second // the store's clock crosses a minute boundary within this time
 )
 
-// simulation has gateways that share a store over a bad network, and keeps the books of each window.
+// simulation runs gateways that share a store over an unreliable network and tracks the requests in each window.
 type simulation struct {
 	t        *testing.T
 	store    *ruleStore
@@ -44,10 +44,10 @@ type simulation struct {
 
 	mu           sync.Mutex
 	random       *rand.Rand
-	longestDelay time.Duration // of a message
+	longestDelay time.Duration // maximum delay of one message
 	lossPercent  int
-	admitted     map[int64]int64 // by the end of the window, in Unix seconds
-	lost         map[int64]int64 // counted in that window, but wasted because of a lost message
+	admitted     map[int64]int64 // admitted requests, keyed by the window's end in Unix seconds
+	lost         map[int64]int64 // requests counted but wasted because a message was lost, keyed the same way
 }
 
 func newSimulation(t *testing.T, seed uint64) *simulation {
@@ -58,7 +58,7 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 	s.lossPercent = []int{0, 3}[seed%2]
 
 	skew := time.Duration(random.IntN(2000)-1000) * time.Minute
-	s.store = &ruleStore{offset: skew - s.below(burst)} // a bubble starts at a full minute
+	s.store = &ruleStore{offset: skew - s.below(burst)} // a synctest bubble starts on a minute boundary
 	for range 1 + random.IntN(20) {
 		s.gateways = append(s.gateways, store.NewDenyCache(open(t, link(s.call))))
 	}
@@ -71,7 +71,7 @@ func (s *simulation) below(d time.Duration) time.Duration {
 	return time.Duration(s.random.Int64N(int64(d)))
 }
 
-// travel delays a message, and reports whether it has arrived.
+// travel delays a message and reports whether it arrived.
 func (s *simulation) travel() bool {
 	time.Sleep(1 + s.below(s.longestDelay))
 	s.mu.Lock()
@@ -85,14 +85,14 @@ func (s *simulation) book(books map[int64]int64, reset time.Time, requests int64
 	books[reset.Unix()] += requests
 }
 
-// booked returns the requests of a window that were admitted or lost.
+// booked returns the number of requests admitted or lost in the window that ends at reset.
 func (s *simulation) booked(reset time.Time) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.admitted[reset.Unix()] + s.lost[reset.Unix()]
 }
 
-// call is the way from a gateway to the store and back.
+// call simulates a round trip from a gateway to the store. Either message can be lost.
 func (s *simulation) call(charge ratelimit.Charge) (store.Decision, error) {
 	if !s.travel() {
 		s.book(s.lost, charge.CountedIn.Add(ratelimit.Length), charge.Unused)
@@ -113,15 +113,16 @@ func (s *simulation) call(charge ratelimit.Charge) (store.Decision, error) {
 	return d, nil
 }
 
-// checkRefusal allows for a thousandth of the limit at each gateway, and for the replies that are on their way.
+// checkRefusal checks that the store didn't refuse a request too far below the limit. Each gateway may account for a
+// shortfall of a thousandth of the limit plus its in-flight replies.
 func (s *simulation) checkRefusal(d store.Decision) {
 	allowed := int64(len(s.gateways)) * (s.limit/1000 + clientsPerGateway)
 	if missing := s.limit - s.booked(d.Quota.Reset); missing > allowed {
-		s.t.Errorf("refused %d requests below the limit, want at most %d", missing, allowed)
+		s.t.Errorf("the store refused while %d requests short of the limit, want a shortfall of at most %d", missing, allowed)
 	}
 }
 
-// request sends one request, and reports whether it was admitted.
+// request sends one request and reports whether it was admitted.
 func (s *simulation) request(gateway store.Store) bool {
 	began := s.store.now()
 	d, err := gateway.Decide(context.Background(), forwarded(s.limit), lockcore.Command{})
@@ -130,13 +131,13 @@ func (s *simulation) request(gateway store.Store) bool {
 	}
 
 	if !began.Before(d.Quota.Reset) {
-		s.t.Errorf("a request of %v was admitted in the window that ended at %v", began, d.Quota.Reset)
+		s.t.Errorf("a request sent at %v was admitted in the window that ended at %v", began, d.Quota.Reset)
 	}
 	s.book(s.admitted, d.Quota.Reset, 1)
 	return true
 }
 
-// load sends requests to a gateway for a while. Some gateways stop then, and the others fall silent.
+// load sends requests to a gateway for a while. Afterward, some gateways shut down and the rest go idle.
 func (s *simulation) load(gateway store.Store, pause time.Duration, mayStop bool) {
 	end := time.Now().Add(burst/2 + s.below(burst))
 	var clients sync.WaitGroup
@@ -151,12 +152,12 @@ func (s *simulation) load(gateway store.Store, pause time.Duration, mayStop bool
 	clients.Wait()
 
 	if mayStop && s.below(2) == 0 {
-		_ = gateway.Close() // a link doesn't fail
+		_ = gateway.Close() // closing a link can't fail
 	}
 }
 
 func (s *simulation) run() {
-	demand := s.limit + int64(s.below(time.Duration(2*s.limit))) // requests in the burst, if none had to wait
+	demand := s.limit + int64(s.below(time.Duration(2*s.limit))) // requests the burst would send if there were no latency
 	pause := burst * time.Duration(len(s.gateways)*clientsPerGateway) / time.Duration(demand)
 	var all sync.WaitGroup
 	for i, gateway := range s.gateways {
@@ -169,7 +170,7 @@ func (s *simulation) run() {
 	reset := ratelimit.WindowStart(s.store.now()).Add(ratelimit.Length)
 	peeked, _ := s.store.Decide(context.Background(), ratelimit.Charge{}, lockcore.Command{})
 	if booked := s.booked(reset); peeked.Quota.Used != booked {
-		s.t.Errorf("after three seconds of silence, the store has counted %d requests, want %d", peeked.Quota.Used, booked)
+		s.t.Errorf("after three idle seconds, the store has counted %d requests, want %d", peeked.Quota.Used, booked)
 	}
 
 	s.lossPercent = 0
@@ -178,7 +179,7 @@ func (s *simulation) run() {
 		admitted = s.request(s.gateways[0])
 	}
 	if booked := s.booked(reset); booked != s.limit {
-		s.t.Errorf("the last gateway has refused after %d requests, want %d", booked, s.limit)
+		s.t.Errorf("the remaining gateway started refusing after %d requests, want %d", booked, s.limit)
 	}
 	for end, admitted := range s.admitted {
 		if admitted > s.limit {

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// ruleStore counts the requests of one project. Its clock is hours away from the gateways'.
+// ruleStore is a fake store that counts one project's requests. Its clock is offset from the gateways' clocks by hours.
 type ruleStore struct {
 	store.Store
 
@@ -48,7 +48,7 @@ func (s *ruleStore) state() (count int64, calls int) {
 	return s.window.Count, s.calls
 }
 
-// link is the way from a gateway to the store.
+// link adapts a function to store.Store. It stands for the connection from a gateway to the store.
 type link func(ratelimit.Charge) (store.Decision, error)
 
 func (l link) Decide(_ context.Context, charge ratelimit.Charge, _ lockcore.Command) (store.Decision, error) {
@@ -67,7 +67,7 @@ func forwarded(limit int64) ratelimit.Charge {
 	return ratelimit.Charge{Counter: ratelimit.Requests, Limit: limit}
 }
 
-// send sends requests with a pause after each, and returns how many were admitted.
+// send sends requests with a pause after each and returns how many were admitted.
 func send(s store.Store, charge ratelimit.Charge, requests int, pause time.Duration) (admitted int64) {
 	for range requests {
 		if d, err := s.Decide(context.Background(), charge, lockcore.Command{}); err == nil && d.Quota.Admitted {
@@ -78,7 +78,7 @@ func send(s store.Store, charge ratelimit.Charge, requests int, pause time.Durat
 	return admitted
 }
 
-func TestBlocks_OneGatewayIsExactWithFewCalls(t *testing.T) {
+func TestBlocks_SingleGatewayCountsExactlyWithFewStoreCalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const limit = 50_000
 		s := newRuleStore()
@@ -88,7 +88,7 @@ func TestBlocks_OneGatewayIsExactWithFewCalls(t *testing.T) {
 		for want := int64(1); want <= limit; want++ {
 			d, err := blocks.Decide(t.Context(), forwarded(limit), lockcore.Command{})
 			if err != nil || d.Quota != ratelimit.NewResult(true, limit, want, s.now()) || !d.At.Equal(s.now()) {
-				t.Fatalf("request %d: %+v, %v", want, d, err)
+				t.Fatalf("request %d: got %+v and error %v, want it admitted with an exact count and the store's time", want, d, err)
 			}
 			if want%100 == 0 {
 				time.Sleep(10 * time.Millisecond)
@@ -96,7 +96,7 @@ func TestBlocks_OneGatewayIsExactWithFewCalls(t *testing.T) {
 		}
 
 		if _, calls := s.state(); calls > limit/5 || calls+fromBlocks != limit {
-			t.Errorf("%d calls of the store and %d requests from blocks, want %d in all and few calls", calls, fromBlocks, limit)
+			t.Errorf("got %d store calls and %d requests served from blocks, want %d in total and at most a fifth as store calls", calls, fromBlocks, limit)
 		}
 		if send(blocks, forwarded(limit), 1, 0) > 0 {
 			t.Error("a request over the limit was admitted")
@@ -104,7 +104,7 @@ func TestBlocks_OneGatewayIsExactWithFewCalls(t *testing.T) {
 	})
 }
 
-func TestBlocks_OtherRequestsGoToTheStore(t *testing.T) {
+func TestBlocks_IneligibleRequestsGoToStore(t *testing.T) {
 	const limit = 1_000_000
 	for name, c := range map[string]struct {
 		charge ratelimit.Charge
@@ -128,7 +128,7 @@ func TestBlocks_OtherRequestsGoToTheStore(t *testing.T) {
 			for sent := 1; sent <= 100; sent++ {
 				_, err := blocks.Decide(t.Context(), c.charge, lockcore.Command{Op: c.op})
 				if count, calls := s.state(); err != nil || calls != sent || count != int64(sent) {
-					t.Fatalf("%s: %d requests made %d calls, which counted %d; error %v", name, sent, calls, count, err)
+					t.Fatalf("%s: %d requests made %d store calls with a count of %d and error %v, want one call and one count per request", name, sent, calls, count, err)
 				}
 				time.Sleep(c.pause)
 			}
@@ -136,10 +136,10 @@ func TestBlocks_OtherRequestsGoToTheStore(t *testing.T) {
 	}
 }
 
-func TestBlocks_RestGoesBack(t *testing.T) {
+func TestBlocks_UnusedRequestsAreReturned(t *testing.T) {
 	for name, end := range map[string]func(*Store){
 		"after a second": func(*Store) { time.Sleep(lifetime + time.Millisecond) },
-		"at a stop":      func(s *Store) { _ = s.Close() },
+		"at shutdown":    func(s *Store) { _ = s.Close() },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newRuleStore()
@@ -149,13 +149,13 @@ func TestBlocks_RestGoesBack(t *testing.T) {
 
 			end(blocks)
 			if after, _ := s.state(); before <= 100 || after != 100 {
-				t.Errorf("%s: the count went from %d to %d, want 100 in the end", name, before, after)
+				t.Errorf("%s: the count went from %d to %d, want it to drop to 100", name, before, after)
 			}
 		})
 	}
 }
 
-func TestBlocks_GoBackOnceDuringSlowRefills(t *testing.T) {
+func TestBlocks_AreReturnedOnlyOnceDuringSlowRefills(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
 		blocks := open(t, link(func(charge ratelimit.Charge) (store.Decision, error) {
@@ -168,12 +168,12 @@ func TestBlocks_GoBackOnceDuringSlowRefills(t *testing.T) {
 		send(blocks, forwarded(1_000_000), 100, 0)
 		time.Sleep(2 * lifetime)
 		if count, _ := s.state(); count != 100 {
-			t.Errorf("the count is %d, want 100", count)
+			t.Errorf("after 100 requests, the store's count is %d, want 100", count)
 		}
 	})
 }
 
-func TestBlocks_NextBurstGetsAWholeBlock(t *testing.T) {
+func TestBlocks_NextBurstGetsFullSizeBlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
 		blocks := open(t, s)
@@ -188,22 +188,22 @@ func TestBlocks_NextBurstGetsAWholeBlock(t *testing.T) {
 	})
 }
 
-func TestBlocks_AreUsedUpAfterTheStoreRefuses(t *testing.T) {
+func TestBlocks_StayUsableAfterStoreReachesLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const limit = 20_000
 		s := newRuleStore()
 		gateway := store.NewDenyCache(open(t, s))
 
 		admitted := send(gateway, forwarded(limit), 100, 0)
-		admitted += send(s, forwarded(limit), limit, 0) // at other gateways
+		admitted += send(s, forwarded(limit), limit, 0) // simulates traffic at other gateways
 		rest := send(gateway, forwarded(limit), 100, 0)
 		if rest == 0 || admitted+rest != limit {
-			t.Errorf("%d requests and then %d from the block were admitted, want %d in all", admitted, rest, limit)
+			t.Errorf("%d requests and then %d from the block were admitted, want %d in total", admitted, rest, limit)
 		}
 	})
 }
 
-func TestBlocks_LoweredLimitAppliesAtOnce(t *testing.T) {
+func TestBlocks_LoweredLimitAppliesImmediately(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		blocks := open(t, newRuleStore())
 		send(blocks, forwarded(1_000_000), 3000, 0)
@@ -213,7 +213,7 @@ func TestBlocks_LoweredLimitAppliesAtOnce(t *testing.T) {
 	})
 }
 
-func TestBlocks_ServeWhileTheStoreFails(t *testing.T) {
+func TestBlocks_AdmitRequestsWhileStoreFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
 		fails := false
@@ -229,15 +229,15 @@ func TestBlocks_ServeWhileTheStoreFails(t *testing.T) {
 
 		fails = true
 		if admitted := send(blocks, forwarded(1_000_000), 1000, 0); admitted != counted-500 {
-			t.Errorf("%d requests were admitted, want the %d of the block", admitted, counted-500)
+			t.Errorf("%d requests were admitted, want the %d left in the block", admitted, counted-500)
 		}
 		if after, _ := s.state(); after-counted > 2000 {
-			t.Errorf("1000 requests with lost replies have used %d of the quota", after-counted)
+			t.Errorf("1000 requests with lost replies used %d of the quota, want at most 2000", after-counted)
 		}
 	})
 }
 
-func TestBlocks_FollowAClockThatIsSetBack(t *testing.T) {
+func TestBlocks_HandleStoreClockMovingBackward(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
 		blocks := open(t, s)
@@ -247,12 +247,12 @@ func TestBlocks_FollowAClockThatIsSetBack(t *testing.T) {
 		send(blocks, forwarded(1_000_000), 500, time.Millisecond)
 		time.Sleep(2 * lifetime)
 		if count, _ := s.state(); count < 400 || count > 500 {
-			t.Errorf("the count is %d, want 500 less the old window's block", count)
+			t.Errorf("the count is %d, want 400 to 500 (500 minus the old window's block)", count)
 		}
 	})
 }
 
-func TestBlocks_AreBoundedAndForgotten(t *testing.T) {
+func TestBlocks_AreLimitedInNumberAndEvictedWhenIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		blocks := open(t, newRuleStore())
 		size := func() int {
@@ -267,14 +267,14 @@ func TestBlocks_AreBoundedAndForgotten(t *testing.T) {
 			send(blocks, charge, 1, 0)
 		}
 		if admitted := send(blocks, charge, 100, 0); admitted != 100 || size() != maxBlocks {
-			t.Errorf("a further project got %d requests, beside %d blocks; want 100 and %d", admitted, size(), maxBlocks)
+			t.Errorf("one project too many: got %d admitted requests and %d blocks, want 100 and %d", admitted, size(), maxBlocks)
 		}
 
 		time.Sleep(2 * lifetime)
 		send(blocks, charge, 100, 0) // a busy project is remembered for longer
 		time.Sleep(3 * lifetime)
 		if size() > 0 {
-			t.Errorf("%d blocks are left", size())
+			t.Errorf("after an idle period, %d blocks are left, want none", size())
 		}
 	})
 }
