@@ -17,7 +17,7 @@ func TestParse(t *testing.T) {
 		"2*3*a": "", "a b": "", "a+b+c+d+e+f+g+h+i": "", strings.Repeat("a", 65): "",
 	} {
 		if sum, ok := Parse(text); sum.String() != want || ok != (want != "") {
-			t.Errorf("%q gives %q and %t, want %q", text, sum, ok, want)
+			t.Errorf("Parse(%q) = %q, %t; want %q", text, sum, ok, want)
 		}
 	}
 }

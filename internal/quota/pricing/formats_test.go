@@ -7,7 +7,7 @@ import (
 )
 
 // The files in testdata are made-up responses in the formats of common model servers.
-func TestSearch_ReadsTheFormatsOfModelServers(t *testing.T) {
+func TestSearch_ReadsModelServerFormats(t *testing.T) {
 	const messages = "input_tokens + cache_creation_input_tokens + cache_read_input_tokens + 5*output_tokens"
 	for _, c := range []struct {
 		file, field string
@@ -59,7 +59,7 @@ func TestSearch_TakesOneNumberFromEachEvent(t *testing.T) {
 	}
 }
 
-// wantInAnyForm searches a body with each kind of line break, in parts of every size.
+// wantInAnyForm searches a body with each kind of line break, split into chunks of every size.
 func wantInAnyForm(t *testing.T, field, body string, want Numbers) {
 	t.Helper()
 	for _, lineBreak := range []string{"\n", "\r\n", "\r"} {

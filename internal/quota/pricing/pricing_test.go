@@ -28,28 +28,28 @@ func TestPrice_Charge(t *testing.T) {
 		"a header in an error":          {byHeader, Response{Status: 500, Numbers: found(7)}, 7},
 		"no header in a client's error": {byHeader, Response{Status: 400}, 100},
 
-		"a field":                       {byField, Response{Status: 200, Numbers: found(0)}, 0},
-		"a field in an error":           {byField, Response{Status: 500, Numbers: found(3)}, 3},
-		"moved for good":                {byField, Response{Status: 301}, 0},
-		"to be repeated elsewhere":      {byField, Response{Status: 307}, 0},
-		"to be sent elsewhere for good": {byField, Response{Status: 308}, 0},
-		"a field in such a redirect":    {byField, Response{Status: 307, Numbers: found(3)}, 3},
-		"found, maybe after its work":   {byField, Response{Status: 302}, 100},
-		"see the result":                {byField, Response{Status: 303}, 100},
-		"HEAD":                          {byField, Response{Status: 200, IsHead: true}, 100},
-		"no field in a success":         {byField, Response{Status: 299}, 100},
-		"no header in a redirect":       {byHeader, Response{Status: 307}, 100},
-		"no field in a client's error":  {byField, Response{Status: 400}, 0},
+		"a field":                      {byField, Response{Status: 200, Numbers: found(0)}, 0},
+		"a field in an error":          {byField, Response{Status: 500, Numbers: found(3)}, 3},
+		"moved permanently":            {byField, Response{Status: 301}, 0},
+		"temporary redirect":           {byField, Response{Status: 307}, 0},
+		"permanent redirect":           {byField, Response{Status: 308}, 0},
+		"a field in a 307":             {byField, Response{Status: 307, Numbers: found(3)}, 3},
+		"a 302, which may follow work": {byField, Response{Status: 302}, 100},
+		"see other":                    {byField, Response{Status: 303}, 100},
+		"HEAD":                         {byField, Response{Status: 200, IsHead: true}, 100},
+		"no field in a success":        {byField, Response{Status: 299}, 100},
+		"no header in a redirect":      {byHeader, Response{Status: 307}, 100},
+		"no field in a client's error": {byField, Response{Status: 400}, 0},
 
-		"broken off before any number":     {byField, Response{Status: 200, End: ClosedByAPI}, 100},
-		"broken off":                       {byField, Response{Status: 200, End: ClosedByAPI, Numbers: found(1), Stalled: time.Second - 1}, 1},
-		"broken off after a stall":         {byField, Response{Status: 200, End: ClosedByAPI, Numbers: found(1), Stalled: time.Second}, 100},
-		"a stalled running total":          {byField, Response{Status: 200, End: ClosedByAPI, Numbers: risen(2), Stalled: time.Hour}, 2},
-		"cancelled after a tiny number":    {byField, Response{Status: 200, End: Cancelled, Numbers: found(1)}, 100},
-		"cancelled after a high number":    {byField, Response{Status: 200, End: Cancelled, Numbers: found(500)}, 500},
-		"a cancelled running total":        {byField, Response{Status: 200, End: Cancelled, Numbers: risen(2)}, 2},
-		"a cancelled error":                {byField, Response{Status: 400, End: Cancelled, Numbers: found(1)}, 1},
-		"a rise after the client has left": {byField, Response{Status: 200, End: Abandoned, Numbers: risen(2)}, 100},
+		"interrupted before any number":        {byField, Response{Status: 200, End: ClosedByAPI}, 100},
+		"interrupted":                          {byField, Response{Status: 200, End: ClosedByAPI, Numbers: found(1), Stalled: time.Second - 1}, 1},
+		"interrupted after a stall":            {byField, Response{Status: 200, End: ClosedByAPI, Numbers: found(1), Stalled: time.Second}, 100},
+		"a stalled running total":              {byField, Response{Status: 200, End: ClosedByAPI, Numbers: risen(2), Stalled: time.Hour}, 2},
+		"cancelled after a tiny number":        {byField, Response{Status: 200, End: Cancelled, Numbers: found(1)}, 100},
+		"cancelled after a high number":        {byField, Response{Status: 200, End: Cancelled, Numbers: found(500)}, 500},
+		"a cancelled running total":            {byField, Response{Status: 200, End: Cancelled, Numbers: risen(2)}, 2},
+		"a cancelled error":                    {byField, Response{Status: 400, End: Cancelled, Numbers: found(1)}, 1},
+		"a rise after the client disconnected": {byField, Response{Status: 200, End: Abandoned, Numbers: risen(2)}, 100},
 	} {
 		if got := c.price.Charge(c.response).Credits; got != c.want {
 			t.Errorf("%s: costs %d, want %d", name, got, c.want)
@@ -57,7 +57,7 @@ func TestPrice_Charge(t *testing.T) {
 	}
 }
 
-func TestPrice_ChargeSaysWhyItIsAnEstimate(t *testing.T) {
+func TestPrice_ChargeReportsReasonForEstimate(t *testing.T) {
 	ended := func(end End, cause costrule.Reason) func(Numbers) Response {
 		return func(n Numbers) Response { return Response{Status: 200, Numbers: n, End: end, Cause: cause} }
 	}
@@ -71,27 +71,27 @@ func TestPrice_ChargeSaysWhyItIsAnEstimate(t *testing.T) {
 		response Response
 		want     costrule.Reason
 	}{
-		"no field":                         {byField, complete(Numbers{}), costrule.NoNumber},
-		"no field in a priced redirect":    {byField, Response{Status: 303}, costrule.NoNumber},
-		"an invalid header":                {byHeader, complete(Numbers{HasInvalid: true}), costrule.InvalidNumber},
-		"a sum without its largest number": {byField, complete(Numbers{Highest: 9, IsFound: true, HasInvalid: true}), costrule.InvalidNumber},
-		"a number that was lowered":        {byField, complete(fallen(500)), costrule.LoweredNumber},
-		"cut off after a tiny number":      {byField, stopped(found(1)), costrule.Shutdown},
-		"cut off after a long prompt":      {byField, stopped(found(3000)), costrule.Shutdown},
-		"broken off after the prompt":      {byField, broken(found(30)), costrule.ClosedByAPI},
-		"broken off after a 0":             {byField, broken(found(0)), costrule.ClosedByAPI},
-		"a rise after the client has left": {byField, abandoned(risen(2)), costrule.Timeout},
+		"no field":                             {byField, complete(Numbers{}), costrule.NoNumber},
+		"no field in a priced redirect":        {byField, Response{Status: 303}, costrule.NoNumber},
+		"an invalid header":                    {byHeader, complete(Numbers{HasInvalid: true}), costrule.InvalidNumber},
+		"a sum without its largest number":     {byField, complete(Numbers{Highest: 9, IsFound: true, HasInvalid: true}), costrule.InvalidNumber},
+		"a number that was lowered":            {byField, complete(fallen(500)), costrule.LoweredNumber},
+		"cut off after a tiny number":          {byField, stopped(found(1)), costrule.Shutdown},
+		"cut off after a long prompt":          {byField, stopped(found(3000)), costrule.Shutdown},
+		"interrupted after the prompt":         {byField, broken(found(30)), costrule.ClosedByAPI},
+		"interrupted after a 0":                {byField, broken(found(0)), costrule.ClosedByAPI},
+		"a rise after the client disconnected": {byField, abandoned(risen(2)), costrule.Timeout},
 
-		"a fixed price":                   {fixed, complete(Numbers{}), ""},
-		"no header":                       {byHeader, complete(Numbers{}), ""},
-		"an invalid header in an error":   {byHeader, Response{Status: 500, Numbers: Numbers{HasInvalid: true}}, ""},
-		"a number equal to the estimate":  {byField, complete(found(100)), ""},
-		"a free redirect":                 {byField, Response{Status: 307}, ""},
-		"a free error that is broken off": {byField, Response{Status: 500, End: ClosedByAPI, Cause: costrule.ClosedByAPI}, ""},
-		"a WebSocket":                     {byField, Response{Status: 101}, ""},
-		"HEAD":                            {byField, Response{Status: 200, IsHead: true}, ""},
-		"a running total that is cut off": {byField, stopped(risen(2)), ""},
-		"a running total that breaks off": {byField, broken(risen(2)), ""},
+		"a fixed price":                       {fixed, complete(Numbers{}), ""},
+		"no header":                           {byHeader, complete(Numbers{}), ""},
+		"an invalid header in an error":       {byHeader, Response{Status: 500, Numbers: Numbers{HasInvalid: true}}, ""},
+		"a number equal to the estimate":      {byField, complete(found(100)), ""},
+		"a free redirect":                     {byField, Response{Status: 307}, ""},
+		"a free error that is interrupted":    {byField, Response{Status: 500, End: ClosedByAPI, Cause: costrule.ClosedByAPI}, ""},
+		"a WebSocket":                         {byField, Response{Status: 101}, ""},
+		"HEAD":                                {byField, Response{Status: 200, IsHead: true}, ""},
+		"a running total that is cut off":     {byField, stopped(risen(2)), ""},
+		"a running total that is interrupted": {byField, broken(risen(2)), ""},
 	} {
 		if got := c.price.Charge(c.response).Estimated; got != c.want {
 			t.Errorf("%s: the reason is %q, want %q", name, got, c.want)
@@ -133,7 +133,7 @@ func TestNumbers_AddHeader(t *testing.T) {
 	} {
 		var got Numbers
 		if got.AddHeader([]byte(value)); got != want {
-			t.Errorf("%q gives %+v, want %+v", value, got, want)
+			t.Errorf("after AddHeader(%q): got %+v, want %+v", value, got, want)
 		}
 	}
 }

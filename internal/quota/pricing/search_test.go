@@ -54,7 +54,7 @@ var bodies = map[string]Numbers{
 	`{"total_tokens":12`:                                                          {}, // more digits may have been cut off
 }
 
-func TestSearch_FindsTheSameInPartsOfAnySize(t *testing.T) {
+func TestSearch_ResultIsIndependentOfChunkSize(t *testing.T) {
 	for body, want := range bodies {
 		for size := 1; size <= len(body); size++ {
 			if got := search("total_tokens", []byte(body), size); got != want {
@@ -65,9 +65,9 @@ func TestSearch_FindsTheSameInPartsOfAnySize(t *testing.T) {
 	}
 }
 
-// searchWhole is the slow and obvious way to search a body.
-func searchWhole(member *regexp.Regexp, body []byte) (r Numbers) {
-	for _, at := range member.FindAllSubmatchIndex(body, -1) {
+// searchWhole is a slow but simple reference implementation that searches the whole body in one pass.
+func searchWhole(pattern *regexp.Regexp, body []byte) (r Numbers) {
+	for _, at := range pattern.FindAllSubmatchIndex(body, -1) {
 		n, err := strconv.ParseInt(string(body[at[2]:at[3]]), 10, 64)
 		switch {
 		case bytes.HasSuffix(body[:at[0]], []byte(`\`)):
@@ -86,7 +86,7 @@ func FuzzSearch(f *testing.F) {
 	for body := range bodies {
 		f.Add([]byte(strings.ReplaceAll(body, "total_tokens", "nn")), []byte{1, 7, 3})
 	}
-	member := regexp.MustCompile(`"nn"[ \t\r\n]*:[ \t\r\n]*([0-9]+)[ \t\r\n,}]`)
+	pattern := regexp.MustCompile(`"nn"[ \t\r\n]*:[ \t\r\n]*([0-9]+)[ \t\r\n,}]`)
 
 	f.Fuzz(func(t *testing.T, body, sizes []byte) {
 		var got seenNumbers
@@ -98,15 +98,15 @@ func FuzzSearch(f *testing.F) {
 			rest = rest[n:]
 		}
 		m.search(rest, &got)
-		if want := searchWhole(member, body); got.Numbers != want {
+		if want := searchWhole(pattern, body); got.Numbers != want {
 			t.Errorf("%q in parts of %d bytes: found %+v, want %+v", body, sizes, got.Numbers, want)
 		}
 
-		// A client chooses the texts that a model repeats, and the names in a map of its own.
+		// A client can control text that the model echoes, and the keys of a map that it supplied. Neither may match.
 		name := "x" + string(body)
-		quoted, _ := json.Marshal(map[string]any{"text": string(body), name: 5}) // strings and numbers can't fail
+		quoted, _ := json.Marshal(map[string]any{"text": string(body), name: 5}) // marshaling strings and numbers can't fail
 		if got := search("nn", quoted, 3); got != (Numbers{}) {
-			t.Errorf("%s has no such member, but the search found %+v", quoted, got)
+			t.Errorf("%s has no such field, but the search found %+v", quoted, got)
 		}
 	})
 }

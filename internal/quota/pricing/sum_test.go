@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// sums has bodies, and what they cost as in + 5*out.
+// sums maps response bodies to their cost under the rule in + 5*out.
 var sums = map[string]Numbers{
 	`{"in":30,"out":2}`:                  found(40),
 	`{"out":2}`:                          found(10),
@@ -17,28 +17,28 @@ var sums = map[string]Numbers{
 	`{"in":1000000000,"out":1000000000}`: {Highest: limit, IsFound: true, IsCapped: true},
 	`{"in":1000000001,"out":2}`:          {Highest: 10, IsFound: true, HasInvalid: true},
 
-	// A running total repeats all members.
+	// A running total repeats all fields.
 	`{"in":30,"out":1} {"in":30,"out":2}`: risen(40),
 	`{"in":30,"out":2} {"in":30,"out":2}`: found(40),
 	`{"in":30,"out":1} {"out":2}`:         found(40),
 	`{"in":10,"out":2} {"in":30}`:         found(40),
 	`{"in":10} {"in":30}`:                 found(30),
 
-	// A number in a list counts only if its name has none outside.
+	// A field inside an array counts only if no field of that name has a number outside an array.
 	`{"calls":[{"out":900,"a":[1],"b":"]\\","in":900}],"in":0,"out":2}`: found(10),
 	`{"out":2,"calls":[{"out":9000000000}]}`:                            found(10),
 	`[{"a":[{"out":900}],"out":2}]`:                                     found(10),
 	`{"in":30,"results":[{"out":2}]}`:                                   found(40),
 	`{"a":[{"in":30,"out":1}]} {"a":[{"in":30,"out":2}]}`:               found(40),
 	`{"out":[2]}`: {},
-	"{\"calls\": [{\"a\": [\n\n], \"out\": 900}], \"out\": 2}": found(10), // as Ruby indents an empty list
+	"{\"calls\": [{\"a\": [\n\n], \"out\": 900}], \"out\": 2}": found(10), // how Ruby pretty-prints an empty array
 
-	// None of these begins a list that would hide the true number.
+	// These brackets must not start an array that would hide the real number.
 	`{"out":1,"text":"\":[","out":2}`:                              found(10),
 	"data: {\"out\":1,\"a\": [\"\r\n\r\ndata: {\"out\":2}\r\n\r\n": found(10),
 }
 
-func TestSearch_AddsUpInPartsOfAnySize(t *testing.T) {
+func TestSearch_SumIsIndependentOfChunkSize(t *testing.T) {
 	for body, want := range sums {
 		for size := 1; size <= len(body); size++ {
 			if got := search("in + 5*out", []byte(body), size); got != want {
@@ -49,30 +49,30 @@ func TestSearch_AddsUpInPartsOfAnySize(t *testing.T) {
 	}
 }
 
-// No text, and no tool call, can raise or hide the usage that follows it.
+// Neither text nor a tool call can inflate or hide the usage that follows it.
 func FuzzToolCalls(f *testing.F) {
 	f.Add(`":[\`, uint8(3))
 	f.Fuzz(func(t *testing.T, text string, size uint8) {
 		call := map[string]any{text: []string{text}, "n": 900}
-		answer := map[string]any{"a": text, "calls": []any{text, call}, "usage": map[string]int{"n": 7}}
-		flat, _ := json.Marshal(answer)                    // strings and numbers can't fail
-		indented, _ := json.MarshalIndent(answer, "", " ") // likewise
+		response := map[string]any{"a": text, "calls": []any{text, call}, "usage": map[string]int{"n": 7}}
+		flat, _ := json.Marshal(response)                    // marshaling strings and numbers can't fail
+		indented, _ := json.MarshalIndent(response, "", " ") // likewise
 		for _, body := range [][]byte{flat, indented} {
 			if got := search("n", body, int(size)+1); got != found(7) {
-				t.Errorf("%s: found %+v", body, got)
+				t.Errorf("searching %s: found %+v, want 7", body, got)
 			}
 		}
 	})
 }
 
-// In any valid JSON, the search finds what encoding/json finds, also if that JSON is an event.
+// In any valid JSON, the search finds what encoding/json finds, even if the JSON is in a server-sent event.
 func FuzzSum(f *testing.F) {
 	for body := range sums {
 		f.Add([]byte(body), uint8(2))
 	}
 
 	f.Fuzz(func(t *testing.T, body []byte, size uint8) {
-		if !json.Valid(body) || bytes.Contains(body, []byte(`\u`)) { // no API escapes the letters of its names
+		if !json.Valid(body) || bytes.Contains(body, []byte(`\u`)) { // no API escapes the letters in its field names
 			return
 		}
 		compareWithDecoding(t, body, int(size)+1)
@@ -82,12 +82,12 @@ func FuzzSum(f *testing.F) {
 func TestSearch_AgreesWithEncodingJSON(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
 	for range 2000 {
-		compareWithDecoding(t, []byte(drawJSON(random, 4)), 1+random.IntN(20))
+		compareWithDecoding(t, []byte(randomJSON(random, 4)), 1+random.IntN(20))
 	}
 }
 
-// drawJSON returns a value with up to this many levels, whose names and texts are easy to confuse.
-func drawJSON(random *rand.Rand, levels int) string {
+// randomJSON returns a random JSON value nested up to levels deep, with keys and strings chosen to confuse the search.
+func randomJSON(random *rand.Rand, levels int) string {
 	oneOf := func(choices ...string) string { return choices[random.IntN(len(choices))] }
 	space := func() string { return oneOf("", "", "", " ", "\n", "\r\n\r\n") }
 	text := func() string {
@@ -101,7 +101,7 @@ func drawJSON(random *rand.Rand, levels int) string {
 	isList := random.IntN(3) == 0
 	var items []string
 	for range random.IntN(4) {
-		item := space() + drawJSON(random, levels-1) + space()
+		item := space() + randomJSON(random, levels-1) + space()
 		if !isList {
 			item = space() + text() + space() + ":" + item
 		}
@@ -114,7 +114,7 @@ func drawJSON(random *rand.Rand, levels int) string {
 	return "{" + strings.Join(items, ",") + space() + "}"
 }
 
-// compareWithDecoding takes valid JSON.
+// compareWithDecoding checks the search against encoding/json, for body alone and in an event. body must be valid JSON.
 func compareWithDecoding(t *testing.T, body []byte, partSize int) {
 	want := costByDecoding(body)
 	event := "data: \"a\": [[\n\nevent: usage\ndata: " + string(body) + "\n\ndata: [DONE]\n\n"
@@ -127,7 +127,7 @@ func compareWithDecoding(t *testing.T, body []byte, partSize int) {
 	}
 }
 
-// place is where a number is.
+// place identifies where a number appears: its field name and whether it's inside an array.
 type place struct {
 	name     string
 	isInList bool
@@ -151,7 +151,7 @@ func costByDecoding(body []byte) (sum Numbers) {
 	return sum
 }
 
-// decodeValue reads one value, and notes the highest valid number in each place.
+// decodeValue reads one value and records the highest valid number in each place.
 func decodeValue(decoder *json.Decoder, at place, isMember bool, highest map[place]int64) {
 	token, _ := decoder.Token() // the JSON is valid
 	switch token {
