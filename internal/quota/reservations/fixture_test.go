@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-const timeout = 1600 * time.Millisecond // a call is slow from 100 ms on
+const timeout = 1600 * time.Millisecond // gives a 100 ms margin before a call counts as slow
 
 // sentCall is a call that has reached the store.
 type sentCall struct {
@@ -28,7 +28,7 @@ type sentCall struct {
 	at time.Time
 }
 
-// fakeStore notes its calls. The tests of package redisstore have the real rule.
+// fakeStore records its calls and admits everything. The redisstore tests cover the real logic.
 type fakeStore struct {
 	store.Store
 
@@ -36,7 +36,7 @@ type fakeStore struct {
 	calls         []sentCall
 	takes         time.Duration
 	err           error
-	running, most int // number of calls under way: now, and at most
+	running, most int // current and peak number of in-flight calls
 }
 
 func (s *fakeStore) Decide(_ context.Context, charge ratelimit.Charge, _ lockcore.Command) (store.Decision, error) {
@@ -58,7 +58,7 @@ func (s *fakeStore) Decide(_ context.Context, charge ratelimit.Charge, _ lockcor
 
 func (*fakeStore) Close() error { return nil }
 
-// respond sets how long further calls take, and their error.
+// respond sets the latency and error of subsequent calls.
 func (s *fakeStore) respond(takes time.Duration, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -66,7 +66,7 @@ func (s *fakeStore) respond(takes time.Duration, err error) {
 	s.err = err
 }
 
-// take returns the calls since it was last called.
+// take returns the recorded calls and clears them.
 func (s *fakeStore) take() []sentCall {
 	synctest.Wait()
 	s.mu.Lock()
@@ -76,7 +76,7 @@ func (s *fakeStore) take() []sentCall {
 	return calls
 }
 
-// fixture is a Tracker on a fake clock. It starts at a full second, and the project's turns come 3, 6 and 9 seconds later.
+// fixture is a Tracker on a fake clock that starts on a whole second. The project's renewals run 3, 6 and 9 seconds later.
 type fixture struct {
 	*testing.T
 	tracker *Tracker
@@ -114,12 +114,12 @@ func requests() Share {
 	return Share{Total: ratelimit.Total{Name: "requests", Amount: 1}, Unit: limitdef.Requests}
 }
 
-func farFromEnd(share Share) Share {
+func deferrable(share Share) Share {
 	share.CanWait = true
 	return share
 }
 
-// keep hands over shares that the store has just reserved. The floor of each total is 70.
+// keep passes shares to the Tracker as if the store had just reserved them. Each total has a floor of 70.
 func (f *fixture) keep(shares ...Share) *Reservation {
 	for i := range shares {
 		shares[i].Until = ratestore.ReservedUntil(time.Now())
@@ -134,12 +134,12 @@ func (f *fixture) admit(limit int64, share Share) error {
 	return err
 }
 
-// sleepUntil lets time pass, until so many seconds after the start.
+// sleepUntil sleeps until the given number of seconds after the start.
 func (f *fixture) sleepUntil(seconds float64) {
 	time.Sleep(time.Until(f.start.Add(time.Duration(seconds * float64(time.Second)))))
 }
 
-// want checks the calls since the last check; see describe.
+// want checks the store calls made since the last check. See describe for the format.
 func (f *fixture) want(step string, want ...string) {
 	f.Helper()
 	var got []string
@@ -151,7 +151,8 @@ func (f *fixture) want(step string, want ...string) {
 	}
 }
 
-// describe returns a text like "3s credits: end 5@10 used 0, floor 70, renew 5". Its times are seconds since the start.
+// describe formats a call like "3s credits: end 5@10 used 0, floor 70, renew 5", where "end 5@10" ends a reservation of
+// 5 that expires at second 10. Times are in seconds since the start.
 func (f *fixture) describe(call sentCall) string {
 	text := fmt.Sprintf("%.0fs", call.at.Sub(f.start).Seconds())
 	if call.Totals == nil {

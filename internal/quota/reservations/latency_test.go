@@ -18,7 +18,7 @@ const (
 	slow = 5*fast + timeout/16 + 1
 )
 
-// call admits requests one after another. Each takes one of the times.
+// call admits one request for each of the given store latencies, in order.
 func (f *fixture) call(times ...time.Duration) {
 	for _, takes := range times {
 		f.store.respond(takes, nil)
@@ -26,7 +26,7 @@ func (f *fixture) call(times ...time.Duration) {
 	}
 }
 
-// awaitEnd waits for the end of the current suspension, and returns how long that took.
+// awaitEnd waits for the current suspension to end and returns how long that took.
 func (f *fixture) awaitEnd() time.Duration {
 	began := time.Now()
 	for f.tracker.latencies.of(f.project).isSuspended(time.Now()) {
@@ -35,7 +35,7 @@ func (f *fixture) awaitEnd() time.Duration {
 	return time.Since(began)
 }
 
-func TestSuspension_TakesTwoSlowCallsInARow(t *testing.T) {
+func TestSuspension_RequiresTwoConsecutiveSlowCalls(t *testing.T) {
 	for name, c := range map[string]struct {
 		hasLocks bool
 		times    []time.Duration
@@ -56,7 +56,7 @@ func TestSuspension_TakesTwoSlowCallsInARow(t *testing.T) {
 	}
 }
 
-func TestSuspension_DoesNotFollowOneStall(t *testing.T) {
+func TestSuspension_IsNotTriggeredBySingleStall(t *testing.T) {
 	inBubble(t, true, func(f *fixture) {
 		f.call(fast)
 		f.store.respond(time.Second, nil)
@@ -69,19 +69,19 @@ func TestSuspension_DoesNotFollowOneStall(t *testing.T) {
 		calls.Wait()
 
 		if f.tracker.TotalsRecentlySuspended() {
-			f.Error("ten calls that were slow together have suspended the totals")
+			f.Error("ten concurrent slow calls suspended the totals, want no suspension")
 		}
 	})
 }
 
-func TestSuspension_IgnoresCallsThatFailAtOnce(t *testing.T) {
+func TestSuspension_IgnoresCallsThatFailImmediately(t *testing.T) {
 	inBubble(t, true, func(f *fixture) {
 		f.call(slow)
 		f.store.respond(0, store.ErrDown)
 		_ = f.admit(0, credits(1))
 		f.call(slow, slow)
 		if f.tracker.TotalsRecentlySuspended() {
-			f.Fatal("a refusal by the circuit breaker has passed for the fastest call")
+			f.Fatal("a refusal by the circuit breaker was counted as the fastest call, want it ignored")
 		}
 
 		f.call(fast, slow)
@@ -89,12 +89,12 @@ func TestSuspension_IgnoresCallsThatFailAtOnce(t *testing.T) {
 		_ = f.admit(0, credits(1))
 		f.call(slow)
 		if !f.tracker.TotalsRecentlySuspended() {
-			f.Error("a refusal by the circuit breaker has ended a series of slow calls")
+			f.Error("a refusal by the circuit breaker ended a run of slow calls, want it ignored")
 		}
 	})
 }
 
-func TestSuspension_KeepsTotalsFromTheStore(t *testing.T) {
+func TestSuspension_StopsSendingTotalsToStore(t *testing.T) {
 	inBubble(t, true, func(f *fixture) {
 		running, ending := f.keep(credits(2)), f.keep(credits(5))
 		f.call(fast, slow, slow)
@@ -105,7 +105,7 @@ func TestSuspension_KeepsTotalsFromTheStore(t *testing.T) {
 			f.Errorf("a charge with only totals got the error %v, want ErrNotApplied", err)
 		}
 		if err := f.admit(100, credits(1)); err != nil {
-			f.Errorf("a charge with a rate limit got the error %v", err)
+			f.Errorf("a charge with a rate limit got the error %v, want none", err)
 		}
 		ending.Settle(f.Context(), 3, false)
 		f.sleepUntil(3.2)
@@ -124,13 +124,13 @@ func TestSuspension_KeepsTotalsFromTheStore(t *testing.T) {
 	})
 }
 
-func TestSuspension_DoublesWhileTheSlownessReturns(t *testing.T) {
+func TestSuspension_DurationDoublesWhenSlownessRecurs(t *testing.T) {
 	inBubble(t, true, func(f *fixture) {
 		var got []time.Duration
 		for _, pause := range []time.Duration{0, 0, time.Minute, 0, 0, 0, historyWindow + time.Second} {
 			time.Sleep(pause)
 			if isWarned := f.tracker.TotalsRecentlySuspended(); pause > 0 && isWarned != (pause < historyWindow) {
-				f.Errorf("%v after a suspension, TotalsRecentlySuspended returns %t", pause, isWarned)
+				f.Errorf("%v after a suspension, TotalsRecentlySuspended returns %t, want %t", pause, isWarned, !isWarned)
 			}
 
 			f.call(fast, slow, slow)
@@ -138,12 +138,12 @@ func TestSuspension_DoublesWhileTheSlownessReturns(t *testing.T) {
 		}
 
 		if want := []time.Duration{3, 6, 12, 24, 30, 30, 3}; !slices.Equal(got, want) {
-			f.Errorf("the suspensions have lasted %d seconds, want %d", got, want)
+			f.Errorf("the suspensions lasted %d seconds, want %d", got, want)
 		}
 	})
 }
 
-func TestSuspension_EndsForAStoreThatHasMovedAway(t *testing.T) {
+func TestSuspension_AdaptsToPermanentlySlowerStore(t *testing.T) {
 	inBubble(t, true, func(f *fixture) {
 		f.call(fast)
 		for time.Since(f.start) < historyWindow+longestSuspension {
@@ -153,12 +153,12 @@ func TestSuspension_EndsForAStoreThatHasMovedAway(t *testing.T) {
 
 		f.call(slow, slow, slow)
 		if lasted := f.awaitEnd(); lasted > 0 {
-			f.Errorf("after two minutes of only slow calls, the same speed has suspended the totals for %v", lasted)
+			f.Errorf("after two minutes of only slow calls, the same latency suspended the totals for %v, want no suspension", lasted)
 		}
 	})
 }
 
-// twoShards puts the project uuid.Max on a shard of its own.
+// twoShards puts the project uuid.Max on its own shard.
 type twoShards struct {
 	store.Split
 	first, second fakeStore

@@ -9,19 +9,19 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// The levels of these tests have names only for fixture.describe.
+// The levels in these tests are named only so that fixture.describe can print them.
 
 func permit() Share {
 	return Share{Total: ratelimit.Total{Name: "permits", Level: ratelimit.Limit{Max: 5}, Amount: 1}, Unit: limitdef.Permits}
 }
 
-// bucket returns a share of 5 credits.
+// bucket returns a 5-credit share of a token bucket.
 func bucket() Share {
 	level := ratelimit.Limit{Period: time.Minute, Max: 100}
 	return Share{Total: ratelimit.Total{Name: "bucket", Level: level, Amount: 5}, Unit: limitdef.Credits}
 }
 
-// wantCorrections checks what the calls since the last check add to buckets.
+// wantCorrections checks the net number of credits charged to token buckets by the calls since the last check.
 func (f *fixture) wantCorrections(step string, want int64) {
 	f.Helper()
 	var got int64
@@ -33,7 +33,7 @@ func (f *fixture) wantCorrections(step string, want int64) {
 		}
 	}
 	if got != want {
-		f.Errorf("%s: the store has got corrections of %d credits, want %d", step, got, want)
+		f.Errorf("%s: the store got corrections of %d credits, want %d", step, got, want)
 	}
 }
 
@@ -57,12 +57,12 @@ func TestPermit_DelaysAResponseOnlyBriefly(t *testing.T) {
 		credits int64
 		want    time.Duration
 	}{
-		"a permit":                {[]Share{permit()}, 5, levelsTimeout},
-		"a bucket":                {[]Share{bucket()}, 9, levelsTimeout},
-		"a bucket that was right": {[]Share{bucket()}, 5, 0},
-		"a quota's refund":        {[]Share{permit(), credits(5)}, 3, levelsTimeout},
-		"a quota's excess":        {[]Share{permit(), credits(5)}, 9, levelsTimeout},
-		"only a quota":            {[]Share{credits(5)}, 9, time.Second},
+		"a permit":                    {[]Share{permit()}, 5, levelsTimeout},
+		"a bucket":                    {[]Share{bucket()}, 9, levelsTimeout},
+		"a bucket with no correction": {[]Share{bucket()}, 5, 0},
+		"a quota's refund":            {[]Share{permit(), credits(5)}, 3, levelsTimeout},
+		"a quota's excess":            {[]Share{permit(), credits(5)}, 9, levelsTimeout},
+		"only a quota":                {[]Share{credits(5)}, 9, time.Second},
 	} {
 		inBubble(t, false, func(f *fixture) {
 			f.store.respond(time.Second, nil)
@@ -71,13 +71,13 @@ func TestPermit_DelaysAResponseOnlyBriefly(t *testing.T) {
 			}
 			f.keep(c.shares...).Settle(f.Context(), c.credits, false)
 			if waited := time.Since(f.start); waited != c.want {
-				f.Errorf("%s: with a store that takes a second, Settle has waited for %v, want %v", name, waited, c.want)
+				f.Errorf("%s: with a store that takes a second, Settle waited for %v, want %v", name, waited, c.want)
 			}
 		})
 	}
 }
 
-func TestPermit_IsFreedAfterARenewalThatTheResponseDidNotWaitFor(t *testing.T) {
+func TestPermit_IsReleasedInBackgroundAfterSlowRenewal(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		r := f.keep(permit(), credits(5))
 		f.store.respond(time.Second, nil)
@@ -88,10 +88,10 @@ func TestPermit_IsFreedAfterARenewalThatTheResponseDidNotWaitFor(t *testing.T) {
 		f.want("while the renewal is under way")
 		f.sleepUntil(20)
 
-		// By now the credits are usage, and may be in the floor. So they must not be added to it.
+		// By now the credits are recorded as usage and may be included in the floor, so they must not be added on top of it.
 		calls := f.store.take()
 		if len(calls) != 1 || len(calls[0].Totals.Ends) != 2 || calls[0].Totals.Ends[1].Used != 3 || calls[0].Totals.Quotas[1].Used != 0 {
-			f.Fatalf("the store has got %d further calls, want one that ends both reservations, and leaves 3 credits of one taken", len(calls))
+			f.Fatalf("the store got %d more calls, want one that ends both reservations and keeps 3 of the reserved credits as used", len(calls))
 		}
 	})
 }
@@ -104,11 +104,11 @@ func TestBucket_IsCorrectedOnceAndNeverRenewed(t *testing.T) {
 
 		r.Settle(f.Context(), 8, true)
 		r.Settle(f.Context(), 0, false)
-		f.wantCorrections("a request that has cost 8 instead of 5", 3)
+		f.wantCorrections("a request that cost 8 instead of 5", 3)
 	})
 }
 
-func TestBucket_IsCorrectedAfterAnOutageThatIsShortForItsPeriod(t *testing.T) {
+func TestBucket_IsCorrectedAfterOutageOnlyIfShortRelativeToPeriod(t *testing.T) {
 	for _, c := range []struct {
 		period, outage time.Duration
 		want           int64
@@ -137,11 +137,11 @@ func TestBucket_IsCorrectedAfterAnOutageThatIsShortForItsPeriod(t *testing.T) {
 	}
 }
 
-func TestPermit_IsFreedTogetherWithAQuotasExcess(t *testing.T) {
+func TestPermit_IsReleasedInSameCallAsExtraQuotaCharge(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		f.keep(credits(5), permit()).Settle(f.Context(), 9, false)
 		if calls := f.store.take(); len(calls) != 1 || calls[0].Totals.Quotas[0].Used != 9 || len(calls[0].Totals.Ends) != 2 {
-			f.Errorf("the store has got %d calls, want one that ends both reservations, and adds all 9 credits", len(calls))
+			f.Errorf("the store got %d calls, want one that ends both reservations and adds all 9 credits", len(calls))
 		}
 	})
 }

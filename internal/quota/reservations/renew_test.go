@@ -12,13 +12,13 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-func TestRenewal_LastsUntilTheSettlement(t *testing.T) {
+func TestRenewal_ContinuesUntilSettlement(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		first, second := f.keep(credits(5)), f.keep(credits(2))
 		f.sleepUntil(2.5)
 		young := f.keep(credits(1))
 		f.sleepUntil(7)
-		f.want("three requests in progress",
+		f.want("three in-flight requests",
 			"3s credits: end 7@10 used 0, floor 70, renew 7",
 			"6s credits: end 1@12 used 0, end 7@13 used 0, floor 70, renew 8")
 
@@ -26,13 +26,13 @@ func TestRenewal_LastsUntilTheSettlement(t *testing.T) {
 			r.Settle(f.Context(), 0, false)
 		}
 		f.sleepUntil(60)
-		f.want("their settlements, and one again",
+		f.want("settling all three, one of them twice",
 			"7s credits: end 5@16 used 0, floor 70", "7s credits: end 2@16 used 0, floor 70", "7s credits: end 1@16 used 0, floor 70")
 
 		f.tracker.mu.Lock()
 		defer f.tracker.mu.Unlock()
 		if len(f.tracker.projects) > 0 || f.tracker.sweeper != nil {
-			f.Error("without any reservation, the keeper still has a project or a timer")
+			f.Error("with no reservations left, the Tracker still has a project or a timer")
 		}
 	})
 }
@@ -58,8 +58,8 @@ func TestRenewal_AfterAFailure(t *testing.T) {
 		err  error
 		want string
 	}{
-		"it wasn't applied, so the end is known": {store.ErrDown, "6s credits: end 5@10 used 0, floor 70, renew 5"},
-		"its outcome is unknown":                 {store.ErrUnknown, "6s credits: floor 70, renew 5"},
+		"renewal not applied, so the expiry is known": {store.ErrDown, "6s credits: end 5@10 used 0, floor 70, renew 5"},
+		"renewal with an unknown outcome":             {store.ErrUnknown, "6s credits: floor 70, renew 5"},
 	} {
 		inBubble(t, false, func(f *fixture) {
 			f.keep(credits(5))
@@ -74,7 +74,7 @@ func TestRenewal_AfterAFailure(t *testing.T) {
 	}
 }
 
-func TestRenewal_IsAwaitedByASettlement(t *testing.T) {
+func TestRenewal_SettlementWaitsForInFlightRenewal(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		r := f.keep(credits(5))
 		f.store.respond(time.Second, nil)
@@ -86,7 +86,7 @@ func TestRenewal_IsAwaitedByASettlement(t *testing.T) {
 	})
 }
 
-func TestRenewal_HasUpTo100TotalsInACall(t *testing.T) {
+func TestRenewal_SendsAtMost100TotalsPerCall(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		for i := range 500 {
 			share := credits(1)
@@ -106,12 +106,12 @@ func TestRenewal_HasUpTo100TotalsInACall(t *testing.T) {
 			}
 		}
 		if renewed != 500 || len(calls) > 5 {
-			f.Errorf("%d calls have renewed %d reservations of 250 totals, want at most 5 calls for all 500", len(calls), renewed)
+			f.Errorf("%d calls renewed %d reservations of 250 totals, want at most 5 calls for all 500", len(calls), renewed)
 		}
 	})
 }
 
-func TestRenewal_SpreadsTheProjects(t *testing.T) {
+func TestRenewal_SpreadsProjectsOverInterval(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		f.store.respond(120*time.Millisecond, nil)
 		for i := range 600 {
@@ -129,16 +129,16 @@ func TestRenewal_SpreadsTheProjects(t *testing.T) {
 		}
 		for _, n := range bySecond {
 			if n > 250 || len(calls) != 600 {
-				f.Errorf("600 projects have got %d renewals in 3 seconds, and %d in one of them; want 600, and about 200", len(calls), n)
+				f.Errorf("600 projects got %d renewals in 3 seconds and %d in a single second, want 600 and about 200", len(calls), n)
 			}
 		}
 		if f.store.most != maxRenewalCalls {
-			f.Errorf("up to %d renewals were under way, want %d", f.store.most, maxRenewalCalls)
+			f.Errorf("up to %d renewals were in flight, want %d", f.store.most, maxRenewalCalls)
 		}
 	})
 }
 
-func TestRenewal_KeepsUpWithADistantStore(t *testing.T) {
+func TestRenewal_KeepsUpWithSlowStoreOrReportsLapse(t *testing.T) {
 	for projects, wantLapse := range map[int]bool{700: false, 2000: true} {
 		inBubble(t, false, func(f *fixture) {
 			f.store.respond(200*time.Millisecond, nil)
@@ -165,7 +165,7 @@ func TestLapse_IsReportedForTwoMinutes(t *testing.T) {
 	}{
 		"one renewal fails":                        {true, 5, false},
 		"the request ends before its next renewal": {true, 11, true},
-		"the store has never had the reservation":  {false, 11, false},
+		"the store never had the reservation":      {false, 11, false},
 	} {
 		inBubble(t, false, func(f *fixture) {
 			time.Sleep(time.Second) // so that the third renewal fails before the reservation expires
@@ -191,14 +191,14 @@ func TestLapse_IsReportedForTwoMinutes(t *testing.T) {
 	}
 }
 
-func TestClose_EndsRenewalsAndSendsWhatWaits(t *testing.T) {
+func TestClose_StopsRenewalsAndSendsDeferredSettlements(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		f.keep(credits(2))
-		f.keep(farFromEnd(credits(5))).Settle(f.Context(), 5, false)
+		f.keep(deferrable(credits(5))).Settle(f.Context(), 5, false)
 		_ = f.tracker.Close()
 		f.keep(credits(1))
 
 		f.sleepUntil(60)
-		f.want("a stop", "0s credits: end 5@10 used 5")
+		f.want("after Close", "0s credits: end 5@10 used 5")
 	})
 }

@@ -8,33 +8,33 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-func TestSettle_IsSentAtOnceUnlessItOnlyConfirms(t *testing.T) {
+func TestSettle_IsSentImmediatelyUnlessDeferrable(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
-		f.keep(farFromEnd(credits(5))).Settle(f.Context(), 4, false)
+		f.keep(deferrable(credits(5))).Settle(f.Context(), 4, false)
 		f.want("a cheaper response", "0s credits: end 5@10 used 0, floor 70, add 4")
 
-		f.keep(farFromEnd(credits(5))).Settle(f.Context(), 6, false)
-		f.want("a dearer response", "0s credits: end 5@10 used 0, floor 70, add 6")
+		f.keep(deferrable(credits(5))).Settle(f.Context(), 6, false)
+		f.want("a more expensive response", "0s credits: end 5@10 used 0, floor 70, add 6")
 
-		f.keep(farFromEnd(requests())).Settle(f.Context(), 0, false)
+		f.keep(deferrable(requests())).Settle(f.Context(), 0, false)
 		f.want("a request that wasn't sent", "0s requests: end 1@10 used 0, floor 70")
 
-		r := f.keep(farFromEnd(requests()), credits(5))
+		r := f.keep(deferrable(requests()), credits(5))
 		r.MarkSent()
 		r.Settle(f.Context(), 5, false)
-		f.want("near the end of one quota", "0s requests: end 1@10 used 1, floor 70 credits: end 5@10 used 0, floor 70, add 5")
+		f.want("one quota is nearly used up", "0s requests: end 1@10 used 1, floor 70 credits: end 5@10 used 0, floor 70, add 5")
 
 		f.tracker.Keep(f.project, []Share{credits(5)}, nil, time.Now()).Settle(f.Context(), 5, false)
-		f.want("a request that the store has failed to reserve", "0s credits: add 5")
+		f.want("a request that the store failed to reserve", "0s credits: add 5")
 
 		f.tracker.Keep(f.project, []Share{credits(5)}, nil, time.Now()).Settle(f.Context(), 0, false)
 		f.want("the same, with a free response")
 	})
 }
 
-func TestSettle_CreditsCountInThePeriodOfTheirBill(t *testing.T) {
+func TestSettle_CreditsCountInPeriodWhenCharged(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
-		share := farFromEnd(credits(5))
+		share := deferrable(credits(5))
 		share.PeriodEnd = time.Now()
 		f.keep(share).Settle(f.Context(), 5, false)
 
@@ -46,10 +46,10 @@ func TestSettle_CreditsCountInThePeriodOfTheirBill(t *testing.T) {
 	})
 }
 
-func TestWaiting_TravelsWithTheNextCallForItsTotal(t *testing.T) {
+func TestDeferredSettlement_IsSentWithNextCallForSameTotal(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		for range 2 {
-			f.keep(farFromEnd(credits(5))).Settle(f.Context(), 5, false)
+			f.keep(deferrable(credits(5))).Settle(f.Context(), 5, false)
 		}
 		_ = f.admit(0, requests())
 		_ = f.admit(0, credits(1))
@@ -60,9 +60,9 @@ func TestWaiting_TravelsWithTheNextCallForItsTotal(t *testing.T) {
 	})
 }
 
-func TestWaiting_EndsWhenItsReservationIsSixSecondsOld(t *testing.T) {
+func TestDeferredSettlement_IsSentWhenReservationIsSixSecondsOld(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
-		r := f.keep(farFromEnd(credits(5)))
+		r := f.keep(deferrable(credits(5)))
 		f.sleepUntil(2)
 		r.Settle(f.Context(), 5, false)
 		f.sleepUntil(60)
@@ -71,19 +71,19 @@ func TestWaiting_EndsWhenItsReservationIsSixSecondsOld(t *testing.T) {
 	})
 }
 
-func TestWaiting_IsSentAgainOnlyIfItCertainlyWasNotApplied(t *testing.T) {
+func TestDeferredSettlement_IsRetriedOnlyIfKnownNotApplied(t *testing.T) {
 	for err, want := range map[error][]string{
 		store.ErrDown:    {"0s credits: end 7@10 used 7, reserve 1", "6s requests: end 1@10 used 1"},
 		store.ErrUnknown: {"0s credits: reserve 1"},
 	} {
 		inBubble(t, false, func(f *fixture) {
-			r := f.keep(farFromEnd(requests()))
+			r := f.keep(deferrable(requests()))
 			r.MarkSent()
 			r.Settle(f.Context(), 0, false)
 
 			f.store.respond(0, err)
 			_ = f.admit(0, requests())
-			f.keep(credits(7)).Settle(f.Context(), 9, false) // by the next attempt, a floor may have the 9
+			f.keep(credits(7)).Settle(f.Context(), 9, false) // by the time of the retry, a floor may include these 9 credits
 			f.store.take()
 
 			f.store.respond(0, nil)
@@ -94,10 +94,10 @@ func TestWaiting_IsSentAgainOnlyIfItCertainlyWasNotApplied(t *testing.T) {
 	}
 }
 
-func TestWaiting_IsBounded(t *testing.T) {
+func TestDeferredSettlement_BacklogIsBounded(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		for i := range maxTotals + 1 {
-			share := farFromEnd(credits(1))
+			share := deferrable(credits(1))
 			share.Total.Name = strconv.Itoa(i)
 			f.keep(share).Settle(f.Context(), 1, false)
 		}
