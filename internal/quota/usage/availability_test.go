@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// slowReads takes a while for each read of sums.
+// slowReads is a Storage that delays every Read.
 type slowReads struct {
 	Storage
 	delay time.Duration
@@ -20,7 +20,7 @@ func (s slowReads) Read(ctx context.Context, selection Selection, visit func(Per
 	return s.Storage.Read(ctx, selection, visit)
 }
 
-func TestAwaitBalances_WaitsForTheFirstReadOrItsTimeLimit(t *testing.T) {
+func TestAwaitBalances_WaitsForFirstReadOrTimeout(t *testing.T) {
 	const longest = 2 * time.Second
 	for name, c := range map[string]struct {
 		hasLimits   bool
@@ -39,7 +39,7 @@ func TestAwaitBalances_WaitsForTheFirstReadOrItsTimeLimit(t *testing.T) {
 			defer m.Close(t.Context())
 
 			m.AwaitBalances(longest)
-			m.AwaitBalances(longest) // the time limit counts from the start, not for each call
+			m.AwaitBalances(longest) // the timeout runs from Start, not from each call
 			if waited := time.Since(start); waited != c.want {
 				t.Errorf("%s: waited %v, want %v", name, waited, c.want)
 			}

@@ -12,9 +12,9 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// usagetest.RunFollowing tests a real log. These tests are for the timing and the sizes that it doesn't reach.
+// usagetest.RunFollowing tests a real change log. These tests cover the timings and sizes that it can't reach.
 
-// quietLog is a ChangeLog in which nothing changes, unless a test says so.
+// quietLog is a ChangeLog that reports no changes. A test can make it hang or report a gap.
 type quietLog struct {
 	*remote
 	hasGap, hangs atomic.Bool
@@ -72,11 +72,11 @@ func TestFollow_GapDuringAScanNeedsAnotherScan(t *testing.T) {
 		s.useElsewhere(10)
 		log.hasGap.Store(true)
 		sleep(3 * scanTime)
-		wantNear(t, "after a write that the log and the running scan have missed", m, 1)
+		wantNear(t, "after a write that both the log and the running scan missed", m, 1)
 	})
 }
 
-func TestFollow_LowersABalanceThatABusyScanCouldNot(t *testing.T) {
+func TestFollow_LowersBalanceEvenIfWriteOverlapsScan(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		s.useElsewhere(10)
 		m, log := s.follower(tenADay)
@@ -91,11 +91,11 @@ func TestFollow_LowersABalanceThatABusyScanCouldNot(t *testing.T) {
 	})
 }
 
-func TestFollow_EndsTheProblemOfAFailedRead(t *testing.T) {
+func TestFollow_ClearsReadErrorWhileIdle(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		s.useElsewhere(4)
 		m, _ := s.follower(tenADay)
-		m.reader.noteDirectRead(t.Context(), errAway)
+		m.reader.noteDirectRead(t.Context(), errStoreDown)
 
 		sleep(2 * scanTime)
 		if err := m.ReadErr(); err != nil {
@@ -104,7 +104,7 @@ func TestFollow_EndsTheProblemOfAFailedRead(t *testing.T) {
 	})
 }
 
-func TestReview_LoadsFirstQuotasWithoutARequest(t *testing.T) {
+func TestReview_LoadsBalancesForNewQuotasWithoutRequests(t *testing.T) {
 	for name, c := range map[string]struct {
 		projects  int
 		readsHang bool
@@ -131,7 +131,7 @@ func TestReview_LoadsFirstQuotasWithoutARequest(t *testing.T) {
 					t.Errorf("right after the change, Load returned %v, want no error", err)
 				}
 				sleep(c.within)
-				wantNear(t, "after the first quota", m, c.projects)
+				wantNear(t, "after the first quota was set", m, c.projects)
 			})
 		})
 	}
@@ -147,22 +147,22 @@ func TestFollow_KeepsABalanceCurrentWhileItsQuotaIsLifted(t *testing.T) {
 		sleep(2 * scanTime)
 
 		log.allowed.Store(&tenADay)
-		wantToday(t, "right after the quota has returned", m, 10)
+		wantToday(t, "right after the quota was restored", m, 10)
 	})
 }
 
-func TestBalance_OutdatedReadKeepsTheEarlierDaysOfABillingMonth(t *testing.T) {
+func TestBalance_StaleReadStillAddsEarlierDaysOfBillingMonth(t *testing.T) {
 	b := balance{billingDay: 15, Balance: Balance{Today: Amount{Requests: 10}, ThisBillingMonth: Amount{Requests: 10}}}
 	b.raiseTo(Totals{Day: Amount{Requests: 4}, Month: Amount{Requests: 84}})
 	if b.ThisBillingMonth.Requests != 90 {
-		t.Errorf("with 10 requests today, and 80 that were read for earlier days, the month has %d, want 90", b.ThisBillingMonth.Requests)
+		t.Errorf("with 10 requests today and 80 read for earlier days, the month has %d, want 90", b.ThisBillingMonth.Requests)
 	}
 }
 
 func TestFollow_WarnsOnceAboutAMissingPermission(t *testing.T) {
 	log := &testkit.Log{}
 	br := &balanceReader{config: Config{Logger: slog.New(slog.NewTextHandler(log, nil))}}
-	for _, err := range []error{errAway, ErrLogForbidden, ErrLogForbidden} {
+	for _, err := range []error{errStoreDown, ErrLogForbidden, ErrLogForbidden} {
 		br.logFollowError(err)
 	}
 

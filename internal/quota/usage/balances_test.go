@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestBalance_FollowsAllGateways(t *testing.T) {
+func TestBalance_IncludesUsageFromAllGateways(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		time.Sleep(time.Until(at("2000-01-30 22:50")))
 		s.allowed = Allowance{PerDay: Amount{Requests: 10}, PerMonth: Amount{Requests: 20}}
@@ -16,13 +16,13 @@ func TestBalance_FollowsAllGateways(t *testing.T) {
 		want := func(when string, m *Meter, today, thisMonth int64) {
 			t.Helper()
 			if got := m.Balance(billing, 0); got.Today.Requests != today || got.ThisBillingMonth.Requests != thisMonth {
-				t.Errorf("%s: spent %v, want %d and %d", when, got, today, thisMonth)
+				t.Errorf("%s: got balance %v, want %d requests today and %d this month", when, got, today, thisMonth)
 			}
 			synctest.Wait()
 		}
 		want("at first", a, 0, 0)
 		admit(a, billing, ada, 3)
-		want("at once", a, 3, 3)
+		want("immediately after 3 requests", a, 3, 3)
 		sleep(2 * writeInterval)
 		want("after its own write", a, 3, 3)
 		want("10 s later at another gateway", b, 3, 3)
@@ -30,22 +30,22 @@ func TestBalance_FollowsAllGateways(t *testing.T) {
 		admit(b, billing, ada, 5)
 		sleep(2 * writeInterval)
 		want("after a quiet hour, at the first request", a, 3, 3)
-		want("at the second", a, 8, 8)
+		want("at the second request", a, 8, 8)
 		want("after a restart", s.gateway(), 8, 8)
 		if near := a.NearLimits(); len(near) != 1 || near[0] != (QuotaUse{billing, PerDay, 8, 10}) {
-			t.Errorf("near their limits: %v", near)
+			t.Errorf("NearLimits = %v, want only the billing project, at 8 of 10 requests per day", near)
 		}
 
-		s.setAway(true)
+		s.setDown(true)
 		admit(a, billing, ada, 1)
 		sleep(5 * time.Minute)
 		want("during an outage", a, 9, 9)
 		sleep(5 * time.Minute)
 		want("on the next day", a, 0, 9)
-		s.setAway(false)
+		s.setDown(false)
 		sleep(idleLoadInterval + writeInterval)
 		want("after the outage", b, 0, 9)
-		s.setAway(true)
+		s.setDown(true)
 		sleep(24 * time.Hour)
 		want("in the next month", b, 0, 0)
 	})
@@ -64,7 +64,7 @@ func (s *server) wantCredits(when string, m *Meter, today, thisMonth int64) {
 	synctest.Wait()
 }
 
-// pause lets time pass without any gateway, whose ticks would make weeks slow.
+// pause stops all gateways and sleeps until the given time. Their ticks would make it slow to simulate weeks.
 func (s *server) pause(until string) {
 	for _, m := range s.gateways {
 		if m != nil {
@@ -75,7 +75,7 @@ func (s *server) pause(until string) {
 	time.Sleep(time.Until(at(until)))
 }
 
-func TestBalance_FollowsTheBillingDay(t *testing.T) {
+func TestBalance_MonthStartsOnBillingDay(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		s.allowed = Allowance{PerMonth: Amount{Credits: 100}, BillingDay: 31}
 		s.pause("2000-01-30 23:59")
@@ -86,11 +86,11 @@ func TestBalance_FollowsTheBillingDay(t *testing.T) {
 		s.pause("2000-02-27 23:58")
 		a, b := s.gateway(), s.gateway()
 		if near := a.NearLimits(); len(near) != 1 || near[0] != (QuotaUse{billing, CreditsPerMonth, 80, 100}) {
-			t.Errorf("without usage since the 1st, the shares are %v, want 80 of 100 credits", near)
+			t.Errorf("without usage since the 1st, NearLimits returns %v, want 80 of 100 credits", near)
 		}
 		s.wantCredits("at the first request after a restart", a, 0, 80)
 
-		// The last charges of a day are written on the next.
+		// A day's last charges are written after midnight.
 		sleep(2*time.Minute - time.Second)
 		charge(a, 1)
 		charge(b, 2)
@@ -104,11 +104,11 @@ func TestBalance_FollowsTheBillingDay(t *testing.T) {
 		s.pause("2000-02-28 23:59")
 		a = s.gateway()
 		s.wantCredits("on the month's last day", a, 4, 87)
-		s.setAway(true)
+		s.setDown(true)
 		sleep(time.Minute)
 		charge(a, 7)
 		s.wantCredits("on the last day of February, during an outage", a, 7, 7)
-		s.setAway(false)
+		s.setDown(false)
 		sleep(2 * time.Minute)
 		s.wantCredits("after the outage", a, 7, 7)
 
@@ -117,7 +117,7 @@ func TestBalance_FollowsTheBillingDay(t *testing.T) {
 	})
 }
 
-func TestBalance_FollowsANewBillingDay(t *testing.T) {
+func TestBalance_UpdatesWhenBillingDayChanges(t *testing.T) {
 	inBubble(t, func(_ *testing.T, s *server) {
 		s.allowed = Allowance{PerMonth: Amount{Credits: 100}}
 		s.pause("2000-01-20 12:00")
@@ -141,15 +141,15 @@ func TestBalance_FollowsANewBillingDay(t *testing.T) {
 		s.set(func() { s.full = true })
 		charge(m, 4000)
 		sleep(2 * writeInterval)
-		s.wantCredits("while sums wait", m, 4300, 4320)
+		s.wantCredits("while totals are unwritten", m, 4300, 4320)
 		s.set(func() { s.allowed.BillingDay = 10 })
 		sleep(2 * writeInterval)
-		s.wantCredits("with a new month while sums wait", m, 4300, 4300)
+		s.wantCredits("with a new billing day while totals are unwritten", m, 4300, 4300)
 		s.set(func() { s.full = false })
 	})
 }
 
-func TestRead_TellsTheLimitsOnCreditsApart(t *testing.T) {
+func TestRead_CountsRefusalsSeparatelyForEachCreditLimit(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		m := s.gateway()
 		want := Hits{PerDay: 1, CreditsPerDay: 2, CreditsPerMonth: 3, CallerPerDay: 4}
@@ -169,10 +169,10 @@ func TestRead_TellsTheLimitsOnCreditsApart(t *testing.T) {
 	})
 }
 
-func TestClose_LogsCreditsOfAnHourWithoutRequests(t *testing.T) {
+func TestClose_LogsUnwrittenCreditsForHourWithoutRequests(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		m := s.gateway()
-		s.setAway(true)
+		s.setDown(true)
 		charge(m, 5)
 
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)

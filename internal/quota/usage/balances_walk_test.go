@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 )
 
-func TestWalk_HoldsTheLockOnlyForAFewCopies(t *testing.T) {
+func TestWalk_HoldsLockOnlyWhileCopyingSmallBatches(t *testing.T) {
 	all := projectSet{}
 	for range 3*copiesPerLock + 1 {
 		all.add(uuid.New())

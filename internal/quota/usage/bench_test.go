@@ -28,7 +28,7 @@ func BenchmarkMeter_Add(b *testing.B) {
 	}
 }
 
-// BenchmarkMeter_Full reports the memory of a Meter whose queue and open sums are full, with the longest caller ids.
+// BenchmarkMeter_Full reports a Meter's memory use with a full queue, a full open tally and maximum-length caller IDs.
 func BenchmarkMeter_Full(b *testing.B) {
 	heap := func() float64 {
 		runtime.GC()

@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-func TestRunningOnlyIn_NamesGatewaysThatStillWriteThere(t *testing.T) {
+func TestRunningOnlyIn_ListsGatewaysStillUsingOtherStore(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		want := func(when string, own lists.Storage, want ...string) {
 			t.Helper()
@@ -23,11 +23,11 @@ func TestRunningOnlyIn_NamesGatewaysThatStillWriteThere(t *testing.T) {
 		want("after a crash and a stop", own.lists)
 
 		s.gateway()
-		want("while one runs", own.lists, "g3")
+		want("while a gateway runs", own.lists, "g3")
 		want("if both are the same server", s.lists)
 
 		s.copyTo(own)
 		sleep(heartbeatInterval)
-		want("if it runs on after a copy", own.lists, "g3")
+		want("if the gateway keeps running after a copy", own.lists, "g3")
 	})
 }

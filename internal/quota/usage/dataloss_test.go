@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// failOver returns a gateway that has seen 10 requests of a writer, and then a store that has lost 3 of them. The
-// writer's next tick is a second away.
+// failOver returns a gateway that read 10 requests written by another gateway and then saw the store lose 3 of them.
+// The writer's next tick is a second away.
 func failOver(t *testing.T, s *server) (reader *Meter) {
 	t.Helper()
 	writer := s.gateway()
@@ -23,8 +23,8 @@ func failOver(t *testing.T, s *server) (reader *Meter) {
 	return reader
 }
 
-// loseForGood returns a gateway that has just seen the store lose 3 of 10 requests, whose writer has stopped.
-func loseForGood(t *testing.T, s *server) (reader *Meter) {
+// losePermanently returns a gateway that has just seen the store lose 3 of 10 requests. Their writer has stopped.
+func losePermanently(t *testing.T, s *server) (reader *Meter) {
 	t.Helper()
 	s.serve(7)
 	s.serve(3)
@@ -38,10 +38,10 @@ func loseForGood(t *testing.T, s *server) (reader *Meter) {
 	return reader
 }
 
-func TestLowerSums_LeaveNoGapIfTheyAreWrittenAgain(t *testing.T) {
+func TestLostUsage_LeavesNoGapIfRewritten(t *testing.T) {
 	for name, afterwards := range map[string]func(*testing.T, *Meter){
-		"the reader runs on": func(*testing.T, *Meter) { sleep(2 * replayWindow) },
-		"the reader stops":   func(t *testing.T, reader *Meter) { reader.Close(t.Context()) },
+		"the reader keeps running": func(*testing.T, *Meter) { sleep(2 * replayWindow) },
+		"the reader stops":         func(t *testing.T, reader *Meter) { reader.Close(t.Context()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, s *server) {
@@ -55,14 +55,14 @@ func TestLowerSums_LeaveNoGapIfTheyAreWrittenAgain(t *testing.T) {
 	}
 }
 
-func TestLowerSums_BecomeAGapIfTheyStayLower(t *testing.T) {
+func TestLostUsage_BecomesGapIfNotRewritten(t *testing.T) {
 	for name, afterwards := range map[string]func(*testing.T, *Meter){
 		"after a minute": func(*testing.T, *Meter) { sleep(replayWindow + 2*writeInterval) },
-		"at the stop":    func(t *testing.T, reader *Meter) { reader.Close(t.Context()) },
+		"at shutdown":    func(t *testing.T, reader *Meter) { reader.Close(t.Context()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, s *server) {
-				reader := loseForGood(t, s)
+				reader := losePermanently(t, s)
 				afterwards(t, reader)
 				s.forget(reader)
 				wantRequests(t, s.gateway(), Query{}, 7, "is missing: the store has lost it.")
@@ -71,7 +71,7 @@ func TestLowerSums_BecomeAGapIfTheyStayLower(t *testing.T) {
 	}
 }
 
-func TestLowerSums_OfAnEarlierDayAreAGapAtOnce(t *testing.T) {
+func TestLostUsage_FromEarlierDayBecomesGapImmediately(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		s.serve(7)
 		s.serve(3)

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {
+func TestHeartbeat_CrashIsRememberedUntilItsMonthExpires(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		crashed := s.gateway()
 		admit(crashed, billing, ada, 3)
@@ -23,7 +23,7 @@ func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {
 		sleep(silentAge)
 		wantRequests(t, m, Query{}, 3, "Gateway g1 has crashed or can't reach the store, so its usage after 2000-01-01 00:00:30 UTC may be missing.")
 		sleep(3 * time.Hour)
-		s.forget(m) // its own gap ends when the next gateway starts
+		s.forget(m) // the gap from this second crash ends when the next gateway starts
 
 		fill(t, s, at("2000-02-01 00:00"), at("2001-03-01 00:00"), 10*24*time.Hour)
 		january := Query{Until: at("2000-02-01 00:00")}
@@ -49,29 +49,29 @@ func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {
 		fill(t, s, time.Now(), time.Now().Add(time.Hour), time.Hour)
 		sleep(2 * silentAge)
 		if left, err := readState(t.Context(), s.lists); err != nil || len(left.heartbeats) > 2 {
-			t.Errorf("after the month has expired, there are the heartbeats %+v; error %v", left.heartbeats, err)
+			t.Errorf("after the month expired: got heartbeats %+v and error %v, want at most 2 heartbeats", left.heartbeats, err)
 		}
 	})
 }
 
-func TestHeartbeat_GapEndsWhenItsGatewayHasWritten(t *testing.T) {
+func TestHeartbeat_GapClearsOnceGatewayWritesItsUsage(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		full := &server{t: t, lists: s.lists, storage: s.storage}
 		m, other := full.gateway(), s.gateway()
-		full.setAway(true)
+		full.setDown(true)
 		admit(m, billing, ada, 5)
 		sleep(writeInterval)
 		wantRequests(t, other, Query{}, 0, "Gateway g1 can't write its usage, so its requests since 2000-01-01 00:00:00 UTC still wait")
 
 		sleep(3 * time.Hour)
 		wantRequests(t, other, Query{Since: at("2000-01-01 02:00")}, 0, "still wait")
-		full.setAway(false)
+		full.setDown(false)
 		sleep(writeInterval)
 		wantRequests(t, other, Query{}, 5, "")
 	})
 }
 
-func TestHeartbeat_MonthIsCompleteOnceAllHaveWrittenIt(t *testing.T) {
+func TestHeartbeat_MonthIsCompleteOnceAllGatewaysHaveWritten(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		s.gateway().Close(t.Context())
 		time.Sleep(time.Until(at("2000-02-01 00:00")) - time.Second)
@@ -86,9 +86,10 @@ func TestHeartbeat_MonthIsCompleteOnceAllHaveWrittenIt(t *testing.T) {
 	})
 }
 
-// The snapshot has no gateway that has ended since, and the one that still runs has neither written nor read sums.
-func TestHeartbeat_IdleGatewayNoticesASnapshot(t *testing.T) {
-	for name, ranThen := range map[string]bool{"from while it ran": true, "from before its start": false} {
+// The store is restored from a snapshot. The snapshot doesn't list the gateway that wrote the lost usage, which has
+// since stopped, and the only running gateway has never written or read any totals.
+func TestHeartbeat_IdleGatewayDetectsRestoreFromSnapshot(t *testing.T) {
+	for name, ranThen := range map[string]bool{"snapshot taken while the gateway ran": true, "snapshot taken before the gateway started": false} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, s *server) {
 				s.serve(1)
@@ -133,27 +134,27 @@ func TestHeartbeat_CrashLoopLeavesFewRows(t *testing.T) {
 
 		wantRequests(t, m, Query{}, 0, "A gateway has crashed, or stopped before its last write, so its usage from 2000-01-01 00:00:00 UTC")
 		if left, err := readState(t.Context(), s.lists); err != nil || len(left.heartbeats) != maxUnfinished+1 {
-			t.Errorf("%d heartbeats; error %v", len(left.heartbeats), err)
+			t.Errorf("after a crash loop: got %d heartbeats and error %v, want %d heartbeats", len(left.heartbeats), err, maxUnfinished+1)
 		}
 	})
 }
 
-func TestMeter_SendsNothingAgainAfterAWeekWithoutTheStore(t *testing.T) {
+func TestMeter_DoesNotResendAfterWeekLongOutage(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		m := s.gateway()
 		admit(m, billing, ada, 5)
 		sleep(writeInterval)
-		s.setAway(true)
-		s.forget(m) // without its ticks, the week passes at once
+		s.setDown(true)
+		s.forget(m) // stop its ticks so that simulating a week is fast
 		time.Sleep(WriterAge + time.Hour)
-		s.setAway(false)
+		s.setDown(false)
 		fill(t, s, time.Now(), time.Now().Add(time.Hour), time.Hour) // a new writer makes the store forget the old ones
 
 		wantRequests(t, m, Query{}, 6, "the store has lost it")
 	})
 }
 
-func TestGaps_BeyondTheLimitAreJoined(t *testing.T) {
+func TestGaps_AreMergedBeyondLimit(t *testing.T) {
 	in := lists.InMemory()
 	for day := range maxGaps + 2 {
 		from := newYear.AddDate(0, 0, day)
@@ -164,7 +165,7 @@ func TestGaps_BeyondTheLimitAreJoined(t *testing.T) {
 	all, err := readGaps(t.Context(), in)
 	all = joinOverlapping(all)
 	if last := all[len(all)-1]; err != nil || len(all) != maxGaps+1 || last.Until.Sub(last.From) != 24*time.Hour {
-		t.Errorf("%d gaps, the last is %+v; error %v", len(all), last, err)
+		t.Errorf("got %d gaps ending with %+v and error %v, want %d gaps, the last one 24 hours long", len(all), last, err, maxGaps+1)
 	}
 }
 
@@ -180,10 +181,10 @@ func TestRead_SaysWhenCountingBegan(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, 0, "Counting began at 2000-01-20 12:30:00 UTC"},
-		"days of an older release": {func(t *testing.T, s *server) {
+		"days written by an older release": {func(t *testing.T, s *server) {
 			fill(t, s, at("2000-01-10 09:00"), at("2000-01-12 00:00"), 24*time.Hour)
 		}, 2, "Counting began at 2000-01-10 00:00:00 UTC"},
-		"whose first days are gone": {func(t *testing.T, s *server) {
+		"older release with its first day deleted": {func(t *testing.T, s *server) {
 			fill(t, s, at("2000-01-10 09:00"), at("2000-01-12 00:00"), 24*time.Hour)
 			_ = s.Remove(t.Context(), Day.At(at("2000-01-10 09:00")))
 		}, 2, ""},
@@ -202,14 +203,14 @@ func TestRead_SaysWhenCountingBegan(t *testing.T) {
 	}
 }
 
-func TestRead_NoticesSumsThatAreDeleted(t *testing.T) {
+func TestRead_DetectsDeletedTotals(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		fill(t, s, newYear, at("2000-01-04 00:00"), 24*time.Hour)
 		time.Sleep(time.Until(at("2000-01-20 00:00")))
 		m := s.gateway()
 
 		month := Month.At(newYear)
-		db := s.storage.(localStorage).db //nolint:errcheck,forcetypeassert // InMemory returns one
+		db := s.storage.(localStorage).db //nolint:errcheck,forcetypeassert // InMemory returns a localStorage
 		_ = db.Update(func(tx kv.Tx) { tx.Drop(sumsBucket(month)) })
 		wantRequests(t, m, Query{}, 0, "The rows don't add up to the stored totals")
 		wantRequests(t, m, Query{Project: billing, Verify: true}, 0, "The rows don't add up to the stored totals")
@@ -233,22 +234,22 @@ func TestUnavailable_AfterTenSecondsOfFailures(t *testing.T) {
 			admit(m, billing, ada, 1)
 			sleep(writeInterval)
 			if err := m.Unavailable(); !errors.Is(err, want) {
-				t.Errorf("%s: %v", when, err)
+				t.Errorf("%s: Unavailable = %v, want %v", when, err, want)
 			}
 		}
 
 		serve("at first", nil)
-		s.setAway(true)
+		s.setDown(true)
 		serve("after one failure", nil)
-		serve("after 10 s", errAway)
-		if err := s.gateway().Unavailable(); !errors.Is(err, errAway) {
-			t.Errorf("at a gateway that starts meanwhile: %v", err)
+		serve("after 10 s", errStoreDown)
+		if err := s.gateway().Unavailable(); !errors.Is(err, errStoreDown) {
+			t.Errorf("gateway started during the outage: Unavailable = %v, want %v", err, errStoreDown)
 		}
-		s.setAway(false)
+		s.setDown(false)
 		serve("afterwards", nil)
 
 		s.set(func() { s.full = true })
 		serve("after one failed write", nil)
-		serve("while only reads work", errAway)
+		serve("while only reads work", errStoreDown)
 	})
 }

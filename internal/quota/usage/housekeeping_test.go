@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 )
 
-func TestOldDays_Ended100DaysAgoByBothClocks(t *testing.T) {
+func TestOldDays_MustBe100DaysOldOnGatewayAndServerClocks(t *testing.T) {
 	const limit = 100 * 24 * time.Hour
 	for _, c := range []struct {
 		gateway, server time.Duration // time since the end of the day
@@ -28,7 +28,7 @@ func TestOldDays_Ended100DaysAgoByBothClocks(t *testing.T) {
 
 			time.Sleep(time.Until(end.Add(c.gateway)))
 			if old, err := OldDays(t.Context(), s, end.Add(c.server)); err != nil || len(old) != c.want {
-				t.Errorf("a day ended %v ago, and %v ago for the server: got %v and error %v, want %d days", c.gateway, c.server, old, err, c.want)
+				t.Errorf("a day that ended %v ago for the gateway and %v ago for the server: got %v and error %v, want %d days", c.gateway, c.server, old, err, c.want)
 			}
 		})
 	}

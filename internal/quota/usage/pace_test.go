@@ -10,17 +10,17 @@ import (
 	"github.com/google/uuid"
 )
 
-// slowStorage adds only a few entries at a time, as Redis does, and takes a millisecond for them.
+// slowStorage adds only a few entries at a time, as Redis does, and takes a millisecond per call.
 type slowStorage struct {
 	Storage
-	offered, added atomic.Int64 // numbers of entries
+	offered, added atomic.Int64 // entries passed to Add, and entries stored
 }
 
-const slowPortion = 10
+const slowBatchSize = 10
 
 func (s *slowStorage) Add(ctx context.Context, b Batch) (int64, error) {
 	s.offered.Add(int64(len(b.Entries)))
-	b.Entries = b.Entries[:min(len(b.Entries), slowPortion)]
+	b.Entries = b.Entries[:min(len(b.Entries), slowBatchSize)]
 	time.Sleep(time.Millisecond)
 	s.added.Add(int64(len(b.Entries)))
 	return s.Storage.Add(ctx, b)
@@ -43,7 +43,7 @@ func TestMeter_PausesBetweenBatchesForAtMostASecond(t *testing.T) {
 
 		sleep(writeInterval + 300*time.Millisecond)
 		if added := storage.added.Load(); added < 900 || added > 1100 {
-			t.Errorf("after 300 ms, %d entries are written, want about 1,000: the work of a third of that time", added)
+			t.Errorf("after 300 ms, %d entries are written, want about 1,000 (writing for a third of the time)", added)
 		}
 
 		sleep(1750 * time.Millisecond)
@@ -53,7 +53,7 @@ func TestMeter_PausesBetweenBatchesForAtMostASecond(t *testing.T) {
 	})
 }
 
-func TestMeter_FlushNeitherPausesNorOffersEntriesManyTimes(t *testing.T) {
+func TestMeter_FlushAvoidsPausesAndOversizedBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const projects = 5000
 		m, storage := startWithProjects(t, projects)
@@ -63,7 +63,7 @@ func TestMeter_FlushNeitherPausesNorOffersEntriesManyTimes(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		if took, want := time.Since(began), projects/slowPortion*time.Millisecond; took != want {
+		if took, want := time.Since(began), projects/slowBatchSize*time.Millisecond; took != want {
 			t.Errorf("the flush took %v, want only the storage's %v", took, want)
 		}
 		if offered := storage.offered.Load(); offered > 3*projects {

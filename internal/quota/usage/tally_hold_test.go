@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 )
 
-func TestMeter_WritesTheCallersOfManyProjectsOnceAMinute(t *testing.T) {
+func TestMeter_WritesCallersOncePerMinuteWithManyProjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const projects = 1200
 		storage := InMemory()
@@ -38,28 +38,29 @@ func TestMeter_WritesTheCallersOfManyProjectsOnceAMinute(t *testing.T) {
 		addToEach()
 		sleep(writeInterval)
 		if requests, listed, _ := stored(); requests != projects || listed == 0 || listed > projects/6 {
-			t.Errorf("after one write: %d requests, %d of them with their caller", requests, listed)
+			t.Errorf("after one write: got %d requests, %d with a caller; want %d, with a caller for some but at most a sixth", requests, listed, projects)
 		}
 
 		sleep(time.Minute - writeInterval)
 		if requests, listed, estimates := stored(); requests != projects || listed != projects || estimates != 0 {
-			t.Errorf("after a minute: %d requests, %d of them with their caller, %d estimates", requests, listed, estimates)
+			t.Errorf("after a minute: got %d requests, %d with a caller and %d estimates; want %d, all with a caller and no estimates",
+				requests, listed, estimates, projects)
 		}
 
 		addToEach()
 		sleep(writeInterval)
 		if requests, listed, estimates := stored(); int64(estimates) != requests-listed || estimates == 0 {
-			t.Errorf("%d callers are late, but %d are marked as estimates", requests-listed, estimates)
+			t.Errorf("got %d deferred callers and %d marked as estimates, want equal nonzero numbers", requests-listed, estimates)
 		}
 
 		m.Close(t.Context())
 		if requests, listed, _ := stored(); requests != 2*projects || listed != requests {
-			t.Errorf("after the stop: %d requests, %d of them with their caller", requests, listed)
+			t.Errorf("after Close: got %d requests, %d with a caller; want %d, all with a caller", requests, listed, 2*projects)
 		}
 	})
 }
 
-func TestTally_HoldsNoCallersOfAPastHourBack(t *testing.T) {
+func TestTally_DoesNotDeferCallersFromPastHour(t *testing.T) {
 	const projects = 2 * fewProjects
 	now := time.Now()
 	open := newTally()
