@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-func TestLevelCounts_BoundTheBucketsOfAProjectsCallers(t *testing.T) {
+func TestLevelCounts_LimitCallerBucketsPerProject(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var limiter Limiter
 		isCounted := func(project uuid.UUID, field string, caller int) bool {
@@ -44,7 +44,7 @@ func TestLevelCounts_BoundTheBucketsOfAProjectsCallers(t *testing.T) {
 	})
 }
 
-func TestPermitWaiters_AreBoundedForAllCountsTogether(t *testing.T) {
+func TestPermitWaiters_LimitAppliesAcrossAllCounters(t *testing.T) {
 	var waiters permitWaiters
 	for i := range maxWaiting {
 		waiters.enter(levelKey{id: uuid.UUID{byte(i)}})
@@ -52,10 +52,10 @@ func TestPermitWaiters_AreBoundedForAllCountsTogether(t *testing.T) {
 
 	other := levelKey{project: uuid.Max}
 	if waiters.enter(other) {
-		t.Errorf("a request may wait although %d others do", maxWaiting)
+		t.Errorf("a request was allowed to wait with %d already waiting, want it refused", maxWaiting)
 	}
 	waiters.leave(levelKey{})
 	if !waiters.enter(other) || len(waiters.byCount) != maxWaiting {
-		t.Errorf("after one has left, a request may not wait, or there are waiters for %d counts instead of %d", len(waiters.byCount), maxWaiting)
+		t.Errorf("after one waiter left: got waiters for %d counters, want a new request accepted and waiters for %d", len(waiters.byCount), maxWaiting)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 
-func TestUnenforcedLimits_WarnForEachProjectAndDayUpToALimit(t *testing.T) {
+func TestUnenforcedLimits_WarnPerProjectUpToDailyCap(t *testing.T) {
 	var unenforced unenforcedLimits
 	for day := range 2 {
 		var log testkit.Log

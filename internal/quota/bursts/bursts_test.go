@@ -10,7 +10,7 @@ import (
 
 var start = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// drain takes tokens until the bucket refuses. It returns their number, and the wait for the next.
+// drain takes tokens until the bucket refuses. It returns how many it took and the wait for the next token.
 func drain(s *Set, key Key, now time.Time) (taken int, wait time.Duration) {
 	for ; taken < 1000; taken++ {
 		if wait, _ = s.Take(key, now); wait > 0 {
@@ -20,7 +20,7 @@ func drain(s *Set, key Key, now time.Time) (taken int, wait time.Duration) {
 	return taken, wait
 }
 
-func TestSet_RefillsUpToTheSize(t *testing.T) {
+func TestSet_RefillsUpToBucketSize(t *testing.T) {
 	var s Set
 	key := Key{Size: 3, PerMinute: 30}
 	for _, step := range []struct {
@@ -35,7 +35,7 @@ func TestSet_RefillsUpToTheSize(t *testing.T) {
 		{time.Hour, 3, 2 * time.Second},
 	} {
 		if taken, wait := drain(&s, key, start.Add(step.after)); taken != step.taken || wait != step.wait {
-			t.Errorf("after %v: took %d tokens and has to wait %v, want %d and %v", step.after, taken, wait, step.taken, step.wait)
+			t.Errorf("after %v: took %d tokens with a wait of %v, want %d and %v", step.after, taken, wait, step.taken, step.wait)
 		}
 	}
 }
@@ -60,7 +60,7 @@ func TestSet_NeverRefusesTheSteadyRate(t *testing.T) {
 		interval := (time.Minute + time.Duration(perMinute) - 1) / time.Duration(perMinute) // rounded up
 		for i := range time.Duration(5000) {
 			if wait, _ := s.Take(key, start.Add(i*interval)); wait > 0 {
-				t.Fatalf("%d a minute: request %d has to wait %v, want none to", perMinute, i, wait)
+				t.Fatalf("%d per minute: request %d has to wait %v, want no wait", perMinute, i, wait)
 			}
 		}
 	}
@@ -74,14 +74,14 @@ func TestSet_KeepsOnlyBucketsInUse(t *testing.T) {
 		drain(&s, Key{Project: uuid.New(), Size: 1, PerMinute: 60}, start)
 	}
 
-	further := Key{Project: uuid.Max, Size: 1, PerMinute: 60}
-	if _, err := s.Take(further, start); !errors.Is(err, ErrTooMany) {
-		t.Errorf("a further bucket: error %v, want %v", err, ErrTooMany)
+	extra := Key{Project: uuid.Max, Size: 1, PerMinute: 60}
+	if _, err := s.Take(extra, start); !errors.Is(err, ErrTooMany) {
+		t.Errorf("one bucket too many: got error %v, want %v", err, ErrTooMany)
 	}
 
 	later := start.Add(2 * time.Second)
-	if taken, _ := drain(&s, further, later); taken != 1 || len(s.buckets) != 2 {
-		t.Errorf("when most are full again: took %d tokens with %d buckets, want 1 with 2", taken, len(s.buckets))
+	if taken, _ := drain(&s, extra, later); taken != 1 || len(s.buckets) != 2 {
+		t.Errorf("after most buckets refilled: took %d tokens with %d buckets, want 1 with 2", taken, len(s.buckets))
 	}
 	if wait := s.Wait(slow, later); wait.Round(time.Millisecond) != 58*time.Second {
 		t.Errorf("the bucket that was still in use has a wait of %v, want 58s", wait)

@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// ruleCase refills a bucket, asks whether credits fit, and then adds them whether or not they do.
+// ruleCase is one case from testdata/cases.json. It refills a bucket, checks whether the bucket has enough credits, and
+// then charges them either way.
 type ruleCase struct {
 	Name     string
 	Size     int64
@@ -35,12 +36,12 @@ func runCases(t *testing.T, apply func(ruleCase) (fits bool, after float64)) {
 	}
 	for _, c := range cases {
 		if fits, after := apply(c); fits != c.Fits || after != c.After {
-			t.Errorf("%s: fits is %t and the bucket then lacks %v, want %t and %v", c.Name, fits, after, c.Fits, c.After)
+			t.Errorf("%s: got fits=%t and a deficit of %v, want %t and %v", c.Name, fits, after, c.Fits, c.After)
 		}
 	}
 }
 
-func TestRule_InGo(t *testing.T) {
+func TestBucket_GoImplementation(t *testing.T) {
 	runCases(t, func(c ruleCase) (bool, float64) {
 		l := Limit{c.Size, time.Duration(c.PeriodS) * time.Second}
 		lacking := l.Refill(c.Lacking, time.Duration(c.PassedMS)*time.Millisecond)
@@ -48,7 +49,7 @@ func TestRule_InGo(t *testing.T) {
 	})
 }
 
-func TestRule_InLua(t *testing.T) {
+func TestBucket_LuaImplementation(t *testing.T) {
 	const apply = `
 local bucket = {size = ARGV[1] + 0, period = ARGV[2] * 1000000, lacking = ARGV[3] + 0}
 refill_bucket(bucket, ARGV[4] * 1000)
@@ -71,12 +72,12 @@ return {tostring(fits), string.format('%.17g', bucket.lacking)}`
 	})
 }
 
-func TestUntil_IsTheFirstMomentAtWhichTheCreditsFit(t *testing.T) {
+func TestUntil_ReturnsShortestWaitForEnoughCredits(t *testing.T) {
 	l := Limit{10, 24 * time.Hour}
 	for _, lacking := range []float64{7.25, 10, 19.5} {
 		wait := l.Until(lacking, 3)
 		if l.Fits(l.Refill(lacking, wait-time.Millisecond), 3) || !l.Fits(l.Refill(lacking, wait+time.Microsecond), 3) {
-			t.Errorf("a bucket that lacks %v of 10 a day is said to have 3 after %v, which is too early or too late", lacking, wait)
+			t.Errorf("10 credits per day: Until(%v, 3) = %v, want the first moment at which the bucket holds 3 credits", lacking, wait)
 		}
 	}
 }

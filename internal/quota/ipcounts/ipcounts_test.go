@@ -18,19 +18,19 @@ func TestSet_KeepsTheMostRecentlyUsedCounts(t *testing.T) {
 		for i := range Max {
 			s.Take(Key{Route: strconv.Itoa(i)}, 1)
 			if i == Max/2 {
-				s.Take(busy, 1) // a refusal is a use too
+				s.Take(busy, 1) // a refused request also counts as recent use
 			}
 		}
 
 		_, busyGetsIn := s.Take(busy, 1)
 		_, idleGetsIn := s.Take(idle, 1)
 		if busyGetsIn || !idleGetsIn {
-			t.Errorf("after a flood, the busy address gets in: %v, and the idle one: %v; want that only the idle one was evicted", busyGetsIn, idleGetsIn)
+			t.Errorf("after a flood: got busy address admitted=%v and idle address admitted=%v, want false and true (only the idle counter evicted)", busyGetsIn, idleGetsIn)
 		}
 	})
 }
 
-func TestSet_ReturnsNothingToTheNextMinute(t *testing.T) {
+func TestSet_LateReturnDoesNotCreditNextMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var s Set
 		late, _ := s.Take(Key{}, 1)
@@ -39,7 +39,7 @@ func TestSet_ReturnsNothingToTheNextMinute(t *testing.T) {
 
 		s.Return(Key{}, late)
 		if _, isAdmitted := s.Take(Key{}, 1); isAdmitted {
-			t.Error("a request of the last minute was returned, and this minute admits two, want one")
+			t.Error("after returning a request from the previous minute, this minute admitted two requests, want one")
 		}
 	})
 }
