@@ -93,7 +93,7 @@ func TestPeriods_ExcludeReservations(t *testing.T) {
 	}
 }
 
-func TestPeriods_LeaseIsNotExpiredIfOwnerWasRefusedEarlier(t *testing.T) {
+func TestPeriods_RuleOutExpiryIfOwnerWasRefusedWellBeforeIt(t *testing.T) {
 	for script, want := range map[string]Ending{
 		"free-all, 10 renew w1":                  Unknown,
 		"10 renew w2":                            Expired,

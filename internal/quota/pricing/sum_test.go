@@ -152,7 +152,7 @@ func costByDecoding(body []byte) (sum Numbers) {
 }
 
 // decodeValue reads one value and records the highest valid number in each place.
-func decodeValue(decoder *json.Decoder, at place, isMember bool, highest map[place]int64) {
+func decodeValue(decoder *json.Decoder, at place, isField bool, highest map[place]int64) {
 	token, _ := decoder.Token() // the JSON is valid
 	switch token {
 	case json.Delim('{'):
@@ -164,7 +164,7 @@ func decodeValue(decoder *json.Decoder, at place, isMember bool, highest map[pla
 		_, _ = decoder.Token()
 	case json.Delim('['):
 		for decoder.More() {
-			decodeValue(decoder, place{isInList: at.isInList || isMember}, false, highest)
+			decodeValue(decoder, place{isInList: at.isInList || isField}, false, highest)
 		}
 		_, _ = decoder.Token()
 	default:

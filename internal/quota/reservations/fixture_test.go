@@ -28,7 +28,7 @@ type sentCall struct {
 	at time.Time
 }
 
-// fakeStore records its calls and admits everything. The redisstore tests cover the real logic.
+// fakeStore records its calls and enforces no limits. The redisstore tests cover the real logic.
 type fakeStore struct {
 	store.Store
 
@@ -114,6 +114,7 @@ func requests() Share {
 	return Share{Total: ratelimit.Total{Name: "requests", Amount: 1}, Unit: limitdef.Requests}
 }
 
+// deferrable marks a share as far from its limit, so that a settlement that only confirms it can wait.
 func deferrable(share Share) Share {
 	share.CanWait = true
 	return share

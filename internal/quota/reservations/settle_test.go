@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-func TestSettle_IsSentImmediatelyUnlessDeferrable(t *testing.T) {
+func TestSettle_IsSentImmediatelyUnlessItOnlyConfirmsReservation(t *testing.T) {
 	inBubble(t, false, func(f *fixture) {
 		f.keep(deferrable(credits(5))).Settle(f.Context(), 4, false)
 		f.want("a cheaper response", "0s credits: end 5@10 used 0, floor 70, add 4")
