@@ -36,17 +36,17 @@ func (s slowLists) Swap(ctx context.Context, list string, perGroup int, changes 
 	return s.Storage.Swap(ctx, list, perGroup, changes)
 }
 
-// fullUsage refuses all sums.
+// fullUsage is a usage storage that rejects every batch.
 type fullUsage struct{ usage.Storage }
 
 func (fullUsage) Add(context.Context, usage.Batch) (int64, error) { return 0, errors.New("full") }
 
-// startWithPendingWrites returns records that haven't yet written a request, its key and its job.
-func startWithPendingWrites(rows lists.Storage, sums usage.Storage) *Records {
+// startWithPendingWrites returns Records with three unwritten entries: a request's usage, a key use and a job.
+func startWithPendingWrites(rows lists.Storage, totals usage.Storage) *Records {
 	log := slog.New(slog.DiscardHandler)
 	r := &Records{
 		History: auditlog.InMemory(),
-		Usage:   usage.Start(usage.Config{Storage: sums, Logger: log}),
+		Usage:   usage.Start(usage.Config{Storage: totals, Logger: log}),
 		Jobs:    jobs.Watch(jobs.Config{Storage: rows, Log: log, Suspended: func(uuid.UUID) bool { return false }}),
 		Keys:    keys.Start(keys.Config{Lists: rows, Logger: log, Short: func() bool { return false }}),
 		config:  Config{Logger: log},
@@ -63,7 +63,7 @@ func startWithPendingWrites(rows lists.Storage, sums usage.Storage) *Records {
 	return r
 }
 
-func TestClose_GivesADistantStoreItsTimeout(t *testing.T) {
+func TestClose_AllowsASlowStoreTheFullStoreTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stored := slowLists{lists.InMemory(), LastWriteTime + time.Second}
 		r := startWithPendingWrites(stored, usage.InMemory())
@@ -78,16 +78,16 @@ func TestClose_GivesADistantStoreItsTimeout(t *testing.T) {
 
 func TestClose_UpdatesTheLists(t *testing.T) {
 	for name, c := range map[string]struct {
-		delay time.Duration
-		sums  usage.Storage
+		delay  time.Duration
+		totals usage.Storage
 	}{
-		"in a slow store":                      {LastWriteTime + time.Second, usage.InMemory()},
-		"after usage has used up all the time": {time.Millisecond, fullUsage{usage.InMemory()}},
+		"in a slow store": {LastWriteTime + time.Second, usage.InMemory()},
+		"after writing usage takes the whole timeout": {time.Millisecond, fullUsage{usage.InMemory()}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				stored := slowLists{lists.InMemory(), c.delay}
-				startWithPendingWrites(stored, c.sums).Close(time.Now().Add(time.Minute))
+				startWithPendingWrites(stored, c.totals).Close(time.Now().Add(time.Minute))
 
 				for list, want := range map[string]int{"jobs": 1, "keys": 1, "gateways": 0} {
 					if rows, err := stored.Rows(t.Context(), list, ""); err != nil || len(rows) != want {
