@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-func TestFleet_NotesSinceWhenRevocationsDiffer(t *testing.T) {
+func TestFleet_RecordsWhenRevocationsBeganToDiffer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		shared := lists.InMemory()
 		start := func(name string, storage lists.Storage, digest func() string) *Fleet {
@@ -28,33 +28,33 @@ func TestFleet_NotesSinceWhenRevocationsDiffer(t *testing.T) {
 		start("b", linkOfB, func() string { return "old" })
 		reader := start("without a digest", shared, func() string { return "" })
 
-		wantNote := func(after string, wait time.Duration, want time.Time) {
+		wantDifferSince := func(after string, wait time.Duration, want time.Time) {
 			t.Helper()
 			time.Sleep(wait)
 			all, _ := reader.List(t.Context())
 			got := *cmp.Or(all[0].RevocationsDifferSince, new(time.Time))
 			if got.Sub(want).Abs() > 2*pollInterval {
-				t.Errorf("%s after %s: the note of %s is %v, want about %v", wait, after, all[0].Name, got, want)
+				t.Errorf("%s after %s: RevocationsDifferSince of %s is %v, want about %v", wait, after, all[0].Name, got, want)
 			}
 		}
-		wantNote("the start", time.Minute+5*time.Second, time.Time{})
+		wantDifferSince("the start", time.Minute+5*time.Second, time.Time{})
 
 		changed := time.Now()
 		digestOfA.Store(new("new"))
-		wantNote("a revocation", 2*pollInterval, changed)
+		wantDifferSince("a revocation", 2*pollInterval, changed)
 		digestOfA.Store(new("newer"))
-		wantNote("another revocation", time.Minute, changed)
+		wantDifferSince("another revocation", time.Minute, changed)
 
 		linkOfA.unreadable.Store(true)
-		wantNote("reads began to fail", time.Minute, changed)
+		wantDifferSince("reads began to fail", time.Minute, changed)
 		linkOfA.unreadable.Store(false)
 
 		digestOfA.Store(new("old"))
-		wantNote("agreement", watchInterval, time.Time{})
+		wantDifferSince("agreement", watchInterval, time.Time{})
 
 		digestOfA.Store(new("new"))
-		wantNote("a new difference", time.Minute, time.Now())
-		linkOfB.cut.Store(true)
-		wantNote("b was cut off", silentAge+watchInterval, time.Time{})
+		wantDifferSince("a new difference", time.Minute, time.Now())
+		linkOfB.unwritable.Store(true)
+		wantDifferSince("b was cut off", silentAge+watchInterval, time.Time{})
 	})
 }
