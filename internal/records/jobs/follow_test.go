@@ -16,11 +16,11 @@ import (
 const (
 	workerTTL = 30 * time.Second
 
-	// untilFailed is the longest time from a worker's last renewal until its job has failed.
+	// untilFailed is the maximum delay between a worker's last renewal and its job being marked as failed.
 	untilFailed = workerTTL + resultWait + 4*tick
 )
 
-// worker runs the job "report". It has got the lock at its gateway.
+// worker simulates a client that acquires the lock through its gateway and runs the "report" job.
 type worker struct {
 	*gateway
 	locks   *lockStore
@@ -28,7 +28,7 @@ type worker struct {
 	owner   string // fingerprint of its lock token
 }
 
-// withWorker runs a test with a gateway at which a run has just begun.
+// withWorker runs a subtest with a worker that has just started a run.
 func withWorker(t *testing.T, name string, test func(t *testing.T, w *worker)) {
 	t.Run(name, func(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
@@ -41,7 +41,7 @@ func withWorker(t *testing.T, name string, test func(t *testing.T, w *worker)) {
 	})
 }
 
-// begin begins a run, with a new lock token.
+// begin starts a run with a new lock token.
 func (w *worker) begin() {
 	w.started = time.Now()
 	w.owner = w.started.String()
@@ -59,7 +59,7 @@ func (w *worker) acquire() {
 	w.Note(news)
 }
 
-// work lets time pass, and renews the lease as a client does.
+// work sleeps for d, renewing the lease as a client would.
 func (w *worker) work(d time.Duration) {
 	for range d / (workerTTL / 3) {
 		time.Sleep(workerTTL / 3)
@@ -80,7 +80,7 @@ func (w *worker) result(reason string) middleware.JobNews {
 	return news
 }
 
-// rewriteAsOlderGateway sets these fields of the job's row, and drops the start.
+// rewriteAsOlderGateway sets the given fields in the job's row and drops the "start" field, as an older release would.
 func (w *worker) rewriteAsOlderGateway(fields map[string]any) {
 	w.t.Helper()
 	_, err := lists.Merge(w.t.Context(), w.Storage, listName, PerProject, keysOf([]id{{project, "report"}}), func(_ lists.Key, old []byte) []byte {
@@ -102,7 +102,7 @@ func (s *lockStore) setDown(down bool) {
 	s.down = down
 }
 
-// wantJob checks the job's state, and the reason of its last failure.
+// wantJob checks the job's state and the reason for its last failure.
 func (g *gateway) wantJob(state State, reason string) {
 	g.t.Helper()
 	row := g.list()[0]
@@ -115,7 +115,7 @@ func (g *gateway) wantJob(state State, reason string) {
 	}
 }
 
-func TestWatcher_JobHasFailedIfItsWorkerDies(t *testing.T) {
+func TestWatcher_JobFailsIfItsWorkerDies(t *testing.T) {
 	withWorker(t, "until the next success", func(t *testing.T, w *worker) {
 		other := startWith(t, w.Storage, w.locks)
 		w.work(5 * time.Minute)
@@ -164,13 +164,13 @@ func TestWatcher_JobHasFailedIfItsWorkerDies(t *testing.T) {
 	})
 }
 
-// untilFree is the time from a worker's last renewal until the next worker can get the lock.
+// untilFree is the delay between a worker's last renewal and the lock becoming available to the next worker.
 const untilFree = workerTTL + lockcore.Grace
 
-func TestWatcher_RunHasFailedIfTheNextOneTakesOver(t *testing.T) {
+func TestWatcher_TakeoverMarksThePreviousRunAsFailed(t *testing.T) {
 	for name, c := range map[string]struct {
 		works time.Duration
-		next  func(w *worker) *gateway // returns the gateway at which the next run begins
+		next  func(w *worker) *gateway // returns the gateway that handles the next run
 	}{
 		"at the same gateway": {0, func(w *worker) *gateway { return w.gateway }},
 		"after renewals":      {5 * time.Minute, func(w *worker) *gateway { return w.gateway }},
@@ -194,7 +194,7 @@ func TestWatcher_RunHasFailedIfTheNextOneTakesOver(t *testing.T) {
 		})
 	}
 
-	withWorker(t, "and that raises nothing if the standby succeeds", func(_ *testing.T, w *worker) {
+	withWorker(t, "no alert if the standby succeeds", func(_ *testing.T, w *worker) {
 		time.Sleep(untilFree)
 		w.begin()
 		w.work(20 * time.Minute)
@@ -207,27 +207,27 @@ func TestWatcher_RunHasFailedIfTheNextOneTakesOver(t *testing.T) {
 	})
 }
 
-func TestWatcher_LivingWorkerIsNeverTakenForDead(t *testing.T) {
+func TestWatcher_LiveWorkerIsNeverPresumedDead(t *testing.T) {
 	for name, happens := range map[string]func(w *worker){
 		"a long run": func(w *worker) {
 			w.work(20 * time.Minute)
 			w.locks.free("report")
 			w.Note(w.result(""))
 		},
-		"a release at once, without a result": func(w *worker) { w.locks.free("report") },
-		"a later release without a result, and a gateway that starts then": func(w *worker) {
+		"an immediate release without a result": func(w *worker) { w.locks.free("report") },
+		"a later release without a result, then a new gateway": func(w *worker) {
 			w.work(90 * time.Second)
 			w.locks.free("report")
 			startWith(w.t, w.Storage, w.locks)
 		},
 		"a success at an older gateway": func(w *worker) {
 			w.work(time.Minute)
-			w.locks.setDown(true) // so that only the row shows it
+			w.locks.setDown(true) // so that the job's row is the only evidence of the success
 			w.rewriteAsOlderGateway(map[string]any{"last_success": recordOf(w.result("")).LastSuccess})
 			time.Sleep(time.Minute)
 			w.locks.setDown(false)
 		},
-		"a lease that was taken again to report an earlier success": func(w *worker) {
+		"a lease reacquired to report an earlier success": func(w *worker) {
 			w.locks.hold("report.done", mark.Holder("cron-1", w.started), 2*time.Minute)
 			w.locks.free("report")
 			w.locks.setDown(true)
@@ -236,7 +236,7 @@ func TestWatcher_LivingWorkerIsNeverTakenForDead(t *testing.T) {
 			time.Sleep(time.Minute)
 			w.locks.setDown(false)
 		},
-		"a lease that was taken again, long before the report": func(w *worker) {
+		"a lease reacquired long before the report": func(w *worker) {
 			w.work(time.Minute)
 			success := w.result("")
 			time.Sleep(untilFree)
@@ -246,7 +246,7 @@ func TestWatcher_LivingWorkerIsNeverTakenForDead(t *testing.T) {
 			w.locks.free("report")
 			w.Note(success)
 		},
-		"a release without a result, and a new run at once": func(w *worker) {
+		"a release without a result, and a new run immediately": func(w *worker) {
 			w.work(time.Minute)
 			w.begin()
 			w.locks.free("report")
@@ -307,7 +307,7 @@ func TestWatcher_LateResultReplacesAPresumedFailure(t *testing.T) {
 	})
 }
 
-func TestWatcher_ReadsALeaseAboutOnceForEachTTL(t *testing.T) {
+func TestWatcher_ReadsALeaseAboutOncePerTTL(t *testing.T) {
 	withWorker(t, "for ten minutes", func(t *testing.T, w *worker) {
 		w.work(10 * time.Minute)
 		w.locks.free("report")
@@ -321,7 +321,7 @@ func TestWatcher_ReadsALeaseAboutOnceForEachTTL(t *testing.T) {
 	})
 }
 
-func TestAdd_LeavesOutARunInProgress(t *testing.T) {
+func TestAdd_OmitsARunInProgress(t *testing.T) {
 	withWorker(t, "in a backup", func(t *testing.T, w *worker) {
 		w.work(time.Minute)
 		restored := lists.InMemory()

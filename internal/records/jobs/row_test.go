@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-func TestRun_DurationHasWholeMilliseconds(t *testing.T) {
+func TestRun_EncodesDurationWithMillisecondPrecision(t *testing.T) {
 	start := time.Now()
 	text, err := json.Marshal(Run{StartedAt: start, EndedAt: start.Add(3345 * time.Millisecond)})
 	if err != nil || !strings.HasSuffix(string(text), `"duration_seconds":3.345}`) {
-		t.Errorf("got %s, %v", text, err)
+		t.Errorf("marshaling a run: got %s, %v; want duration_seconds 3.345", text, err)
 	}
 }
 
-func TestRow_IsFailingSinceTheFirstFailureAfterASuccess(t *testing.T) {
+func TestRow_FailingSinceIsTheFirstFailureAfterASuccess(t *testing.T) {
 	start := time.Now()
 	at := func(minute time.Duration) *Run {
 		return &Run{StartedAt: start.Add(minute * time.Minute), EndedAt: start.Add(minute*time.Minute + time.Second)}
@@ -35,7 +35,7 @@ func TestRow_IsFailingSinceTheFirstFailureAfterASuccess(t *testing.T) {
 	} {
 		v.set(id{}, status{record: record{OverdueSeconds: 86400, LastSuccess: step.success, LastFailure: step.failure}}, start)
 		if got := v.jobs[id{}].FailingSince; !got.Equal(step.first.EndedAt) {
-			t.Errorf("%s: the job is failing since %v, want %v", step.name, got, step.first.EndedAt)
+			t.Errorf("%s: FailingSince is %v, want %v", step.name, got, step.first.EndedAt)
 		}
 	}
 }
