@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestRow_IsStillTriedForSevenDays(t *testing.T) {
+func TestRow_StillTriedStateLastsSevenDays(t *testing.T) {
 	const week = 7 * 24 * time.Hour
 	tried := time.Now()
 
