@@ -16,8 +16,8 @@ func (s slowSink) Write(p []byte) (int, error) {
 	return s.sink.Write(p)
 }
 
-// Status chooses its advice by the error.
-func TestQueue_KeepsTheErrorOfAWriteThatItRetries(t *testing.T) {
+// The error matters because "gateway status" bases its advice on it.
+func TestQueue_ReportsTheWriteErrorWhileRetrying(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
 		out.space.Store(0)
@@ -27,7 +27,7 @@ func TestQueue_KeepsTheErrorOfAWriteThatItRetries(t *testing.T) {
 
 		time.Sleep(stuckAfter + time.Millisecond)
 		if got := fmt.Sprint(q.Err()); got != "disk full" {
-			t.Errorf("after %v of failed writes, the error is %q, want theirs", stuckAfter, got)
+			t.Errorf("after %v of failed writes, the error is %q, want \"disk full\"", stuckAfter, got)
 		}
 
 		out.space.Store(100)

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// sink is a log. It blocks until reading is closed, and writes only as much as it has room for.
+// sink is a fake log file. Writes block until the reading channel is closed, and fail once space runs out.
 type sink struct {
 	bytes.Buffer
 	reading chan struct{}
@@ -53,20 +53,20 @@ func TestQueue_WritesLinesInGroups(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		close(out.reading) // only now, or the goroutine might write each line as it comes
+		close(out.reading) // if unblocked earlier, the queue might write each line separately
 		err := q.Close(t.Context())
 		want.WriteString("after Close\n")
 		_, _ = q.Write([]byte("after Close\n"))
 		if err != nil || out.String() != want.String() {
-			t.Errorf("wrote %d of %d bytes: %v", out.Len(), want.Len(), err)
+			t.Errorf("the log has %d bytes, want all %d in order; Close returned %v", out.Len(), want.Len(), err)
 		}
 		if out.largest > groupBytes || out.writes > want.Len()/groupBytes+3 {
-			t.Errorf("%d writes of up to %d bytes", out.writes, out.largest)
+			t.Errorf("got %d writes of up to %d bytes, want at most %d of up to %d", out.writes, out.largest, want.Len()/groupBytes+3, groupBytes)
 		}
 	})
 }
 
-func TestQueue_NobodyReads(t *testing.T) {
+func TestQueue_DropsLinesInsteadOfBlockingOnAStuckLog(t *testing.T) {
 	log := testkit.CaptureLog(t)
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
@@ -75,26 +75,26 @@ func TestQueue_NobodyReads(t *testing.T) {
 		_, _ = q.Write(line)
 		time.Sleep(stuckAfter + time.Second)
 		if err := q.Err(); !errors.Is(err, errStuck) {
-			t.Errorf("a write has been stuck for %v: %v", stuckAfter, err)
+			t.Errorf("after a write was stuck for %v: got the error %v, want errStuck", stuckAfter, err)
 		}
 		began := time.Now()
 		for range maxGroups + 10 { // one group is being written
 			_, _ = q.Write(line)
 		}
 		if time.Now() != began || q.Lost() != 10 {
-			t.Errorf("adding lines took %v, and lost %d", time.Since(began), q.Lost())
+			t.Errorf("overfilling the queue took %v and lost %d lines, want no wait and 10 lost", time.Since(began), q.Lost())
 		}
 		close(out.reading)
 		synctest.Wait()
 		if err := q.Err(); err != nil {
-			t.Errorf("the log is read again: %v", err)
+			t.Errorf("after the log was unblocked: got the error %v, want none", err)
 		}
 		if err := q.Close(t.Context()); err != nil || out.Len() != (maxGroups+1)*groupBytes {
-			t.Errorf("%d bytes: %v", out.Len(), err)
+			t.Errorf("after Close: got %d bytes and the error %v, want %d and no error", out.Len(), err, (maxGroups+1)*groupBytes)
 		}
 		synctest.Wait()
 		if log.Count("can't be written") != 1 || log.Count("recovered", "=10") != 1 {
-			t.Errorf("the service log has %s", log)
+			t.Errorf("the service log has %s; want one failure, and one recovery with 10 lost lines", log)
 		}
 	})
 }
@@ -110,7 +110,7 @@ func TestQueue_TornLineIsWrittenAgain(t *testing.T) {
 		}
 		time.Sleep(10 * retryAfter) // the disk stays full
 		if q.Err() == nil {
-			t.Error("a full disk is no error")
+			t.Error("with a full disk: Err returned nil, want an error")
 		}
 		out.space.Store(100)
 		time.Sleep(retryAfter)
@@ -118,12 +118,12 @@ func TestQueue_TornLineIsWrittenAgain(t *testing.T) {
 			t.Error(err)
 		}
 		if got, want := out.String(), "{\"line\":1}\n{\n{\"line\":2}\n{\"line\":3}\n"; got != want {
-			t.Errorf("got %q, want %q", got, want)
+			t.Errorf("after space was freed: the log has %q, want %q", got, want)
 		}
 	})
 }
 
-func TestQueue_CloseGivesUp(t *testing.T) {
+func TestQueue_CloseTimesOutOnAStuckLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
 		q := New("log", out, nil)
@@ -132,14 +132,14 @@ func TestQueue_CloseGivesUp(t *testing.T) {
 		defer cancel()
 		began := time.Now()
 		if err := q.Close(ctx); err == nil || time.Since(began) != time.Minute+closeTime {
-			t.Errorf("took %v: %v", time.Since(began), err)
+			t.Errorf("Close took %v and returned %v, want an error after %v", time.Since(began), err, time.Minute+closeTime)
 		}
 		close(out.reading)
 		<-q.done
 	})
 }
 
-// startQueue returns a queue with a log that is read.
+// startQueue returns a queue whose log never blocks.
 func startQueue(t *testing.T) (*Queue, *testkit.Log) {
 	out := &testkit.Log{}
 	q := New("log", out, nil)
@@ -147,7 +147,7 @@ func startQueue(t *testing.T) (*Queue, *testkit.Log) {
 	return q, out
 }
 
-// wantAfter waits, and then compares the whole log.
+// wantAfter sleeps for wait and then checks the entire log.
 func wantAfter(t *testing.T, wait time.Duration, out *testkit.Log, want string) {
 	t.Helper()
 	time.Sleep(wait)
@@ -157,7 +157,7 @@ func wantAfter(t *testing.T, wait time.Duration, out *testkit.Log, want string) 
 	}
 }
 
-func TestWriteLater_GathersLinesForALimitedTime(t *testing.T) {
+func TestWriteLater_BuffersLinesForALimitedTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q, out := startQueue(t)
 		written := ""
@@ -165,14 +165,14 @@ func TestWriteLater_GathersLinesForALimitedTime(t *testing.T) {
 			_, _ = q.WriteLater([]byte("first\n"))
 			wantAfter(t, maxDelay-time.Millisecond, out, written)
 
-			_, _ = q.WriteLater([]byte("second\n")) // doesn't prolong the delay
+			_, _ = q.WriteLater([]byte("second\n")) // doesn't extend the delay
 			written += "first\nsecond\n"
 			wantAfter(t, time.Millisecond, out, written)
 		}
 	})
 }
 
-func TestWriteLater_UrgentLineTakesTheOthersAlong(t *testing.T) {
+func TestWriteLater_UrgentLineFlushesBufferedLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q, out := startQueue(t)
 		_, _ = q.WriteLater([]byte("1\n"))
@@ -180,19 +180,19 @@ func TestWriteLater_UrgentLineTakesTheOthersAlong(t *testing.T) {
 		_, _ = q.Write([]byte("2\n"))
 		wantAfter(t, 0, out, "1\n2\n")
 
-		// Right after a write, an urgent line waits only for the short pause.
+		// Right after a write, an urgent line waits only for batchPause.
 		_, _ = q.WriteLater([]byte("3\n"))
 		_, _ = q.Write([]byte("4\n"))
 		wantAfter(t, batchPause, out, "1\n2\n3\n4\n")
 	})
 }
 
-func TestWriteLater_BurstEndsTheDelay(t *testing.T) {
+func TestWriteLater_BurstFlushesEarly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New("log", io.Discard, nil)
 		defer q.Close(t.Context()) //nolint:errcheck // can't fail without a file
 
-		// Within one delay, this is more than the queue can hold.
+		// Write more within maxDelay than the queue can hold.
 		for range 2 * maxGroups {
 			_, _ = q.WriteLater(make([]byte, groupBytes))
 			if err := q.Err(); err != nil {
@@ -203,7 +203,7 @@ func TestWriteLater_BurstEndsTheDelay(t *testing.T) {
 	})
 }
 
-func TestQueue_CloseEndsEveryPause(t *testing.T) {
+func TestQueue_CloseFlushesImmediately(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q, out := startQueue(t)
 		_, _ = q.Write([]byte("1\n"))
@@ -213,7 +213,7 @@ func TestQueue_CloseEndsEveryPause(t *testing.T) {
 		began := time.Now()
 		err := q.Close(t.Context())
 		if took := time.Since(began); err != nil || took != 0 || out.String() != "1\n2\n" {
-			t.Errorf("Close took %v, with the error %v and the log %q; want both lines at once", took, err, out)
+			t.Errorf("Close took %v, with the error %v and the log %q; want both lines immediately", took, err, out)
 		}
 	})
 }

@@ -19,7 +19,7 @@ func TestWriteAndWait_ReturnsOnceItsLineIsWritten(t *testing.T) {
 			_, _ = q.WriteLater([]byte("earlier\n"))
 			err := q.WriteAndWait([]byte("awaited\n"))
 			if want += "earlier\nawaited\n"; err != nil || out.String() != want {
-				t.Errorf("it returned %v while the log had %q; want no error, and %q", err, out, want)
+				t.Errorf("WriteAndWait returned %v while the log had %q; want no error, and %q", err, out, want)
 			}
 			synctest.Wait()
 		}
@@ -30,7 +30,7 @@ func TestWriteAndWait_ReturnsOnceItsLineIsWritten(t *testing.T) {
 	})
 }
 
-func TestWriteAndWait_OutlastsAShortFailure(t *testing.T) {
+func TestWriteAndWait_SurvivesABriefFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
 		close(out.reading)
@@ -40,12 +40,12 @@ func TestWriteAndWait_OutlastsAShortFailure(t *testing.T) {
 
 		time.AfterFunc(retryAfter/2, func() { out.space.Store(100) })
 		if err := q.WriteAndWait([]byte("line\n")); err != nil || out.String() != "li\nline\n" {
-			t.Errorf("it returned %v while the log had %q; want no error, and the whole line", err, out.String())
+			t.Errorf("WriteAndWait returned %v while the log had %q; want no error, and the whole line", err, out.String())
 		}
 	})
 }
 
-func TestWriteAndWait_TimesOutAndThenFailsAtOnce(t *testing.T) {
+func TestWriteAndWait_FailsFastAfterATimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
 		q := New("log", out, slog.New(slog.DiscardHandler))
@@ -68,7 +68,7 @@ func TestWriteAndWait_TimesOutAndThenFailsAtOnce(t *testing.T) {
 		synctest.Wait()
 		const want = "late\nlate\nlate\nagain\n"
 		if err := q.WriteAndWait([]byte("again\n")); err != nil || out.String() != want {
-			t.Errorf("after the recovery, it returned %v while the log had %q; want no error, and %q", err, out.String(), want)
+			t.Errorf("after the recovery, WriteAndWait returned %v while the log had %q; want no error, and %q", err, out.String(), want)
 		}
 
 		if err := errors.Join(q.Close(t.Context()), q.WriteAndWait([]byte("closed\n"))); !errors.Is(err, errClosed) {
@@ -81,13 +81,13 @@ func TestWriteAndWait_FailsIfTheQueueIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
 		q := New("log", out, slog.New(slog.DiscardHandler))
-		defer q.Close(t.Context()) //nolint:errcheck // has lost a line on purpose
+		defer q.Close(t.Context()) //nolint:errcheck // the test drops a line on purpose
 
 		for filler := make([]byte, groupBytes); q.Lost() == 0; synctest.Wait() {
 			_, _ = q.Write(filler)
 		}
 
-		// The log recovers in time, but only the lines of others are in the queue.
+		// The log recovers in time, but the awaited line never made it into the full queue.
 		time.AfterFunc(LongestWait/2, func() { close(out.reading) })
 		if err := q.WriteAndWait([]byte("awaited\n")); !errors.Is(err, errSlow) {
 			t.Errorf("a line that doesn't fit into the queue: got the error %v, want %q", err, errSlow)
