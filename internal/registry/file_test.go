@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-func TestPolicy_ReserveFollowsARegisteredProjectsQuota(t *testing.T) {
+func TestPolicy_HolderReserveDefaultsToTheProjectsLockQuota(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, "plans: {pro: {locks_per_minute: 2400}}")
 		g.must(g.create(acme, `{"plan": "pro", "holder_reserve": 0}`))
@@ -27,7 +27,7 @@ func TestPolicy_ReserveFollowsARegisteredProjectsQuota(t *testing.T) {
 	})
 }
 
-func TestPolicy_HasRegisteredProjects(t *testing.T) {
+func TestPolicy_IncludesRegisteredProjects(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, plans+"unlisted_projects: deny\ndefault: {max_leases: 3}\nprojects: {LISTED: {}}")
 		current := g.Policy()
@@ -49,7 +49,7 @@ func TestPolicy_HasRegisteredProjects(t *testing.T) {
 	})
 }
 
-func TestFile_CanOnlySuspendAndRevoke(t *testing.T) {
+func TestPolicyFile_CanSuspendAndRevokeButNotOverrideTheRegistry(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, plans)
 		g.must(g.create(acme, `{"name": "acme", "plan": "free", "suspended": "partly"}`))
@@ -84,7 +84,7 @@ func TestFile_CanOnlySuspendAndRevoke(t *testing.T) {
 	})
 }
 
-func TestFile_ListAloneDoesNotReplaceTheRegistry(t *testing.T) {
+func TestPolicyFile_EntryWithOnlyAllowedIPsStillNeedsTheRegistry(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		first := start(t, db, plans)
 		first.must(first.create(acme, ""))
@@ -101,18 +101,18 @@ func TestFile_ListAloneDoesNotReplaceTheRegistry(t *testing.T) {
 		l.down.Store(false)
 		settle()
 		if p := g.Policy().Project(acme); !p.Registered || p.AllowedIPs == nil || len(g.Warnings()) > 0 {
-			t.Errorf("after the first load, the project is %+v with the warnings %q; want its list, and no warning", p, g.Warnings())
+			t.Errorf("after the first load, the project is %+v with the warnings %q; want it registered with allowed_ips, and no warning", p, g.Warnings())
 		}
 
 		result, err := g.Import(t.Context())
 		g.must(err)
 		if got := fmt.Sprint(result.Skipped); strings.Count(got, "it has allowed_ips") != 2 {
-			t.Errorf("an import skipped %s, want both customers because of their lists", got)
+			t.Errorf("an import skipped %s, want both customers because of their allowed_ips", got)
 		}
 	})
 }
 
-func TestFile_DroppedPlanIsAProblem(t *testing.T) {
+func TestPolicyFile_RemovingAPlanInUseRaisesAProblem(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, plans)
 		g.must(g.create(acme, `{"plan": "pro"}`))
@@ -128,12 +128,12 @@ func TestFile_DroppedPlanIsAProblem(t *testing.T) {
 		g.must(g.patch(acme, `{"plan": "free"}`))
 		settle()
 		if problems := g.Problems(); len(problems) > 0 {
-			t.Errorf("after the project has got another plan, the problems are %v", problems)
+			t.Errorf("after the project moved to another plan: got the problems %v, want none", problems)
 		}
 	})
 }
 
-func TestFile_DeniedManagerGetsAWarning(t *testing.T) {
+func TestPolicyFile_WarnsAboutADeniedManager(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		if warnings := start(t, db, "unlisted_projects: deny").Warnings(); len(warnings) != 1 || !strings.Contains(warnings[0], manager.String()) {
 			t.Errorf("the warnings are %q, want one about the manager", warnings)
@@ -141,7 +141,7 @@ func TestFile_DeniedManagerGetsAWarning(t *testing.T) {
 	})
 }
 
-func TestImport_LeavesEveryKeyAsTheFileHadIt(t *testing.T) {
+func TestImport_PreservesSettingsAndRevocations(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, plans)
 		g.must(g.create(globex, `{"plan": "free"}`))
@@ -179,7 +179,7 @@ projects:
 	})
 }
 
-func TestImport_KeepsARevocationThatIsUnderAnotherProject(t *testing.T) {
+func TestImport_KeepsARevocationListedUnderAnotherProject(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, plans)
 		g.must(g.create(globex, ""))
@@ -196,7 +196,7 @@ func TestImport_KeepsARevocationThatIsUnderAnotherProject(t *testing.T) {
 	})
 }
 
-func TestImport_AddsNothingAfterAMistake(t *testing.T) {
+func TestImport_AddsNothingIfAnEntryIsInvalid(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		_, err := start(t, db, "projects:\n  ACME: {name: same}\n  GLOBEX: {name: Same}").Import(t.Context())
 		if !strings.Contains(fmt.Sprint(err), "policy.yaml:3") || len(db.dump()) > 0 {

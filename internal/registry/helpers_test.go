@@ -21,12 +21,12 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// table is a database in memory.
+// table is an in-memory registry database.
 type table struct {
 	mu   sync.Mutex
 	rows []changes.Change
 
-	isFormer atomic.Bool // it's a former primary, so it can't commit
+	isFormer atomic.Bool // simulates a former primary, which can't commit
 }
 
 func (t *table) dump() []changes.Change {
@@ -41,7 +41,7 @@ func (t *table) restore(rows []changes.Change) {
 	t.rows = slices.Clone(rows)
 }
 
-// link is one gateway's connection to a table, with faults.
+// link is one gateway's connection to a table. Tests use it to inject faults.
 type link struct {
 	*table
 	down       atomic.Bool
@@ -50,9 +50,9 @@ type link struct {
 	appends    atomic.Int64
 
 	beforeAppend  func(context.Context) // runs once, before the next append
-	refusesLogins atomic.Bool           // reads fail unless their connection is open
+	refusesLogins atomic.Bool           // makes reads fail unless their connection is already open
 
-	movedTo atomic.Pointer[table]                     // where new connections lead, if not to table
+	movedTo atomic.Pointer[table]                     // if set, new connections go here instead of to table
 	open    [changes.Writer + 1]atomic.Pointer[table] // the server of each open connection
 }
 
@@ -62,7 +62,7 @@ var (
 	errNoStandby = errors.New("no standby confirms the commit")
 )
 
-// connect returns the server of a connection, and opens that if necessary.
+// connect returns the server behind a connection, opening the connection if necessary.
 func (l *link) connect(which changes.Connections) *table {
 	server := cmp.Or(l.open[which].Load(), l.movedTo.Load(), l.table)
 	l.open[which].Store(server)
@@ -199,7 +199,7 @@ func startAt(t *testing.T, l *link, file string) *gateway {
 	return g
 }
 
-// setFile replaces the policy file. In its text, the names of the tests' projects stand for their ids.
+// setFile replaces the policy file. Placeholders such as ACME in text are replaced with project ids.
 func (g *gateway) setFile(text string) {
 	g.t.Helper()
 	ids := strings.NewReplacer("MANAGER", manager.String(), "ACME", acme.String(), "GLOBEX", globex.String(),
@@ -243,7 +243,7 @@ func (g *gateway) issue(project uuid.UUID, body string) (id, secret string) {
 	return key.ID, secret
 }
 
-// admits returns what a lock request with an issued key would get: in, 401, 403 or 503.
+// admits returns the outcome of a lock request with an issued key: "in" (admitted), "401", "403" or "503".
 func (g *gateway) admits(secret string) string {
 	p, revoked, err := g.Verify([]byte(secret))
 	refusal, _ := errors.AsType[*auth.Refusal](err)
@@ -277,13 +277,13 @@ func (g *gateway) wantAdmits(when, secret, want string) {
 	}
 }
 
-// settle lets all gateways read the table and review their file.
+// settle waits until all gateways have read the table and rechecked their policy files.
 func settle() {
 	time.Sleep(2 * followInterval)
 	synctest.Wait()
 }
 
-// outcome names the result of a call.
+// outcome returns a short label for the result of a call.
 func outcome(err error) string {
 	refusal, isRefusal := errors.AsType[*Refusal](err)
 	switch {

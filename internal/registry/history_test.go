@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 
-func TestPolicyAt_HasEachProjectAsItWasThen(t *testing.T) {
+func TestPolicyAt_ReturnsProjectsAsOfTheGivenTime(t *testing.T) {
 	end := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
 	upgraded, removed, imported, inFile := uuid.New(), uuid.New(), uuid.New(), uuid.New()
 	var table []changes.Change

@@ -14,10 +14,10 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// model says what the registry should hold, without changes, numbers or gateways.
+// model is the registry's expected state. It knows nothing about the change log or about gateways.
 type model struct {
 	projects map[uuid.UUID]modelProject
-	keys     map[string]modelKey // by the key itself
+	keys     map[string]modelKey // indexed by secret
 }
 
 type modelProject struct {
@@ -57,122 +57,122 @@ func (m model) admits(id uuid.UUID, revoked bool) string {
 	return "in"
 }
 
-// world has three gateways, and the model that they are compared with.
-type world struct {
+// simulation runs random operations on three gateways and compares the results with a model.
+type simulation struct {
 	t        *testing.T
 	random   *rand.Rand
 	db       *table
 	gateways []*gateway
 	model    model
-	secrets  []string // all keys that a call has returned
+	secrets  []string // every key issued so far
 	steps    []string
 
-	cutOff     map[*gateway]model // what each gateway without a database knew last
-	dump       []changes.Change
-	dumpsModel model
+	cutOff      map[*gateway]model // last state seen by each gateway that lost the database
+	dump        []changes.Change
+	modelAtDump model
 }
 
 func TestRegistry_ThreeGatewaysAgreeWithAModel(t *testing.T) {
 	for seed := range uint64(30) {
 		inBubble(t, func(t *testing.T, db *table) {
-			w := &world{
+			s := &simulation{
 				t: t, random: rand.New(rand.NewPCG(seed, 0)), db: db, steps: []string{fmt.Sprint("seed ", seed)},
 				model: model{map[uuid.UUID]modelProject{}, map[string]modelKey{}}, cutOff: map[*gateway]model{},
 			}
 			for range 3 {
-				w.gateways = append(w.gateways, start(t, db, plans))
+				s.gateways = append(s.gateways, start(t, db, plans))
 			}
 
 			for range 150 {
-				w.step()
+				s.step()
 			}
-			w.compare()
+			s.compare()
 		})
 	}
 }
 
-func pick[T any](w *world, choices ...T) T { return choices[w.random.IntN(len(choices))] }
+func pick[T any](s *simulation, choices ...T) T { return choices[s.random.IntN(len(choices))] }
 
-func (w *world) note(format string, args ...any) {
-	w.steps = append(w.steps, fmt.Sprintf(format, args...))
+func (s *simulation) note(format string, args ...any) {
+	s.steps = append(s.steps, fmt.Sprintf(format, args...))
 }
 
-func (w *world) want(what, got, want string) {
-	w.t.Helper()
+func (s *simulation) want(what, got, want string) {
+	s.t.Helper()
 	if got != want {
-		w.t.Fatalf("%s: got %s, want %s, after these steps:\n%s", what, got, want, strings.Join(w.steps, "\n"))
+		s.t.Fatalf("%s: got %s, want %s, after these steps:\n%s", what, got, want, strings.Join(s.steps, "\n"))
 	}
 }
 
-func (w *world) step() {
-	i := w.random.IntN(len(w.gateways))
-	g := w.gateways[i]
+func (s *simulation) step() {
+	i := s.random.IntN(len(s.gateways))
+	g := s.gateways[i]
 
-	switch n := w.random.IntN(100); {
+	switch n := s.random.IntN(100); {
 	case n < 3 && !g.link.down.Load():
-		w.note("gateway %d loses the database", i)
+		s.note("gateway %d loses the database", i)
 		settle()
-		w.cutOff[g] = w.model.clone()
+		s.cutOff[g] = s.model.clone()
 		g.link.down.Store(true)
 	case n < 15:
-		w.note("gateway %d has the database", i)
-		delete(w.cutOff, g)
+		s.note("gateway %d can reach the database", i)
+		delete(s.cutOff, g)
 		g.link.down.Store(false)
 	case n < 19:
-		w.note("dump")
-		w.dump = w.db.dump()
-		w.dumpsModel = w.model.clone()
-	case n < 23 && len(w.dump) > 0:
-		w.restore()
+		s.note("dump")
+		s.dump = s.db.dump()
+		s.modelAtDump = s.model.clone()
+	case n < 23 && len(s.dump) > 0:
+		s.restore()
 	case n < 26 && !g.link.down.Load():
-		w.note("gateway %d restarts", i)
+		s.note("gateway %d restarts", i)
 		_ = g.Close()
-		w.gateways[i] = start(w.t, w.db, plans)
+		s.gateways[i] = start(s.t, s.db, plans)
 	case n < 34:
-		w.compare()
+		s.compare()
 	default:
 		// Sometimes another gateway writes between this one's check and its append.
-		if other := w.gateways[(i+1)%len(w.gateways)]; n < 50 {
-			g.link.beforeAppend = func(context.Context) { w.call(other, false) }
+		if other := s.gateways[(i+1)%len(s.gateways)]; n < 50 {
+			g.link.beforeAppend = func(context.Context) { s.call(other, false) }
 		}
-		w.call(g, n >= 90)
+		s.call(g, n >= 90)
 		g.link.beforeAppend = nil
 	}
 }
 
-// restore goes through an empty table, during which nothing may change for a caller.
-func (w *world) restore() {
-	w.note("restore")
-	if pick(w, true, false) {
+// restore restores the last dump. Half the time it empties the table first, which must not affect known keys.
+func (s *simulation) restore() {
+	s.note("restore")
+	if pick(s, true, false) {
 		settle()
-		w.db.restore(nil)
+		s.db.restore(nil)
 		settle()
-		for _, g := range w.gateways {
-			if _, isCutOff := w.cutOff[g]; !isCutOff {
-				w.compareOne(g, w.model, "503")
+		for _, g := range s.gateways {
+			if _, isCutOff := s.cutOff[g]; !isCutOff {
+				s.compareOne(g, s.model, "503")
 			}
 		}
 	}
 
-	w.db.restore(w.dump)
-	w.model = w.dumpsModel.clone()
-	if pick(w, true, false) { // otherwise new changes may take the numbers of the lost ones, before a gateway has looked
-		w.compare()
+	s.db.restore(s.dump)
+	s.model = s.modelAtDump.clone()
+	if pick(s, true, false) { // if skipped, new changes may reuse the lost ones' numbers before any gateway notices
+		s.compare()
 	}
 }
 
-// call makes a random call, and compares its result with the model's.
-func (w *world) call(g *gateway, losesReply bool) {
-	id := uuid.UUID{0xa0, pick[byte](w, 0, 1, 2, 3)}
-	call := pick(w, w.create, w.create, w.rename, w.suspend, w.remove, w.issue, w.issue, w.revoke, w.revokeSigned)
+// call makes a random call and compares its result with the model's.
+func (s *simulation) call(g *gateway, losesReply bool) {
+	id := uuid.UUID{0xa0, pick[byte](s, 0, 1, 2, 3)}
+	call := pick(s, s.create, s.create, s.rename, s.suspend, s.remove, s.issue, s.issue, s.revoke, s.revokeSigned)
 
 	g.link.losesReply.Store(losesReply)
 	defer g.link.losesReply.Store(false)
 	apply, err := call(g, id)
-	w.note("  at gateway %d: %s", slices.Index(w.gateways, g), outcome(err))
+	s.note("  at gateway %d: %s", slices.Index(s.gateways, g), outcome(err))
 
 	if g.link.down.Load() {
-		w.want("a call without the database", outcome(err), "not applied")
+		s.want("a call without the database", outcome(err), "not applied")
 		return
 	}
 
@@ -180,44 +180,44 @@ func (w *world) call(g *gateway, losesReply bool) {
 	if want == "ok" && losesReply {
 		want = "unknown"
 	}
-	w.want("the last call", outcome(err), want)
+	s.want("the last call", outcome(err), want)
 }
 
-// Each of the following makes a call. It returns a function that does the same in the model, and names the outcome.
+// Each method below makes one call and returns a function that applies it to the model and returns the expected outcome.
 
-func (w *world) create(g *gateway, id uuid.UUID) (func() string, error) {
-	name := pick(w, "a", "A", "b", "c", "d", "e")
-	w.note("create %s as %s", id, name)
+func (s *simulation) create(g *gateway, id uuid.UUID) (func() string, error) {
+	name := pick(s, "a", "A", "b", "c", "d", "e")
+	s.note("create %s as %s", id, name)
 	return func() string {
 		switch {
-		case w.model.has(id) && w.model.projects[id].name == name && !w.model.projects[id].suspended:
+		case s.model.has(id) && s.model.projects[id].name == name && !s.model.projects[id].suspended:
 			return "ok"
-		case w.model.has(id) || w.model.isTaken(name, id):
+		case s.model.has(id) || s.model.isTaken(name, id):
 			return "conflict"
 		}
-		w.model.projects[id] = modelProject{name: name, revokesSigned: w.model.projects[id].revokesSigned}
+		s.model.projects[id] = modelProject{name: name, revokesSigned: s.model.projects[id].revokesSigned}
 		return "ok"
 	}, g.create(id, fmt.Sprintf(`{"name": %q}`, name))
 }
 
-// changing returns the model's side of a call that needs a registered project.
-func (w *world) changing(id uuid.UUID, change func(*modelProject) string) func() string {
+// updateModel returns the model function for a call that requires a registered project.
+func (s *simulation) updateModel(id uuid.UUID, change func(*modelProject) string) func() string {
 	return func() string {
-		if !w.model.has(id) {
+		if !s.model.has(id) {
 			return "not found"
 		}
-		p := w.model.projects[id]
+		p := s.model.projects[id]
 		result := change(&p)
-		w.model.projects[id] = p
+		s.model.projects[id] = p
 		return result
 	}
 }
 
-func (w *world) rename(g *gateway, id uuid.UUID) (func() string, error) {
-	name := pick(w, "a", "B", "c")
-	w.note("rename %s to %s", id, name)
-	return w.changing(id, func(p *modelProject) string {
-		if w.model.isTaken(name, id) {
+func (s *simulation) rename(g *gateway, id uuid.UUID) (func() string, error) {
+	name := pick(s, "a", "B", "c")
+	s.note("rename %s to %s", id, name)
+	return s.updateModel(id, func(p *modelProject) string {
+		if s.model.isTaken(name, id) {
 			return "conflict"
 		}
 		p.name = name
@@ -225,104 +225,104 @@ func (w *world) rename(g *gateway, id uuid.UUID) (func() string, error) {
 	}), g.patch(id, fmt.Sprintf(`{"name": %q}`, name))
 }
 
-func (w *world) suspend(g *gateway, id uuid.UUID) (func() string, error) {
-	value := pick(w, `"fully"`, `"partly"`, "false", "null")
-	w.note("suspend %s: %s", id, value)
-	return w.changing(id, func(p *modelProject) string {
+func (s *simulation) suspend(g *gateway, id uuid.UUID) (func() string, error) {
+	value := pick(s, `"fully"`, `"partly"`, "false", "null")
+	s.note("suspend %s: %s", id, value)
+	return s.updateModel(id, func(p *modelProject) string {
 		p.suspended = strings.HasSuffix(value, `ly"`)
 		return "ok"
 	}), g.patch(id, `{"suspended": `+value+`}`)
 }
 
-func (w *world) remove(g *gateway, id uuid.UUID) (func() string, error) {
-	w.note("remove %s", id)
+func (s *simulation) remove(g *gateway, id uuid.UUID) (func() string, error) {
+	s.note("remove %s", id)
 	return func() string {
-		p, known := w.model.projects[id]
+		p, known := s.model.projects[id]
 		if !known {
 			return "not found"
 		}
 
 		p.removed = true
-		w.model.projects[id] = p
-		for secret, key := range w.model.keys {
+		s.model.projects[id] = p
+		for secret, key := range s.model.keys {
 			key.revoked = key.revoked || key.project == id
-			w.model.keys[secret] = key
+			s.model.keys[secret] = key
 		}
 		return "ok"
 	}, g.remove(id)
 }
 
-func (w *world) issue(g *gateway, id uuid.UUID) (func() string, error) {
-	w.note("issue a key of %s", id)
-	key, secret, err := g.Issue(w.t.Context(), author, id, nil)
-	return w.changing(id, func(*modelProject) string {
+func (s *simulation) issue(g *gateway, id uuid.UUID) (func() string, error) {
+	s.note("issue a key of %s", id)
+	key, secret, err := g.Issue(s.t.Context(), author, id, nil)
+	return s.updateModel(id, func(*modelProject) string {
 		if secret == "" {
 			return "ok"
 		}
-		w.model.keys[secret] = modelKey{project: id, id: key.ID}
-		w.secrets = append(w.secrets, secret)
+		s.model.keys[secret] = modelKey{project: id, id: key.ID}
+		s.secrets = append(s.secrets, secret)
 
-		if other := pick(w, w.gateways...); !other.link.down.Load() {
-			w.want("a new key, at once", other.admits(secret), w.model.admits(id, false))
+		if other := pick(s, s.gateways...); !other.link.down.Load() {
+			s.want("a key right after it was issued", other.admits(secret), s.model.admits(id, false))
 		}
 		return "ok"
 	}), err
 }
 
-func (w *world) revoke(g *gateway, id uuid.UUID) (func() string, error) {
-	secret := pick(w, append([]string{"none"}, w.secrets...)...)
-	key, known := w.model.keys[secret]
+func (s *simulation) revoke(g *gateway, id uuid.UUID) (func() string, error) {
+	secret := pick(s, append([]string{"none"}, s.secrets...)...)
+	key, known := s.model.keys[secret]
 	if !known {
 		key = modelKey{project: id, id: "unknown"}
 	}
 
-	w.note("revoke %s of %s", key.id, key.project)
-	return w.changing(key.project, func(*modelProject) string {
+	s.note("revoke %s of %s", key.id, key.project)
+	return s.updateModel(key.project, func(*modelProject) string {
 		if !known {
 			return "not found"
 		}
 		key.revoked = true
-		w.model.keys[secret] = key
+		s.model.keys[secret] = key
 		return "ok"
 	}), g.revoke(key.project, key.id, false)
 }
 
-func (w *world) revokeSigned(g *gateway, id uuid.UUID) (func() string, error) {
-	w.note("revoke the signed key of %s", id)
-	return w.changing(id, func(p *modelProject) string {
+func (s *simulation) revokeSigned(g *gateway, id uuid.UUID) (func() string, error) {
+	s.note("revoke the signed key of %s", id)
+	return s.updateModel(id, func(p *modelProject) string {
 		p.revokesSigned = true
 		return "ok"
 	}), g.revoke(id, "signed", true)
 }
 
-// compare checks what every gateway does with every key, after each has had time to follow.
-func (w *world) compare() {
-	w.note("compare")
+// compare lets the gateways catch up, then checks every key at every gateway.
+func (s *simulation) compare() {
+	s.note("compare")
 	settle()
-	for _, g := range w.gateways {
-		if known, isCutOff := w.cutOff[g]; isCutOff {
-			w.compareOne(g, known, "503")
+	for _, g := range s.gateways {
+		if known, isCutOff := s.cutOff[g]; isCutOff {
+			s.compareOne(g, known, "503")
 		} else {
-			w.compareOne(g, w.model, "401")
+			s.compareOne(g, s.model, "401")
 		}
 	}
 }
 
-// compareOne checks one gateway. unknown is what it should do with a key that the model lacks.
-func (w *world) compareOne(g *gateway, m model, unknown string) {
-	at := fmt.Sprint(" at gateway ", slices.Index(w.gateways, g))
-	for _, secret := range w.secrets {
+// compareOne checks one gateway. unknown is the expected status for a key that isn't in the model.
+func (s *simulation) compareOne(g *gateway, m model, unknown string) {
+	at := fmt.Sprint(" at gateway ", slices.Index(s.gateways, g))
+	for _, secret := range s.secrets {
 		want := unknown
 		if key, known := m.keys[secret]; known {
 			want = m.admits(key.project, key.revoked)
 		}
-		w.want("an issued key"+at, g.admits(secret), want)
+		s.want("an issued key"+at, g.admits(secret), want)
 	}
 
 	for n := range byte(4) {
 		id := uuid.UUID{0xa0, n}
-		w.want("the signed key of "+id.String()+at, g.admitsSigned(id, "signed"), m.admits(id, m.projects[id].revokesSigned))
-		w.want("the name of "+id.String()+at, g.Policy().Project(id).Name, m.projects[id].name)
-		w.want("whether the list has "+id.String()+at, fmt.Sprint(slices.Contains(g.Policy().IDs(), id)), fmt.Sprint(m.has(id)))
+		s.want("the signed key of "+id.String()+at, g.admitsSigned(id, "signed"), m.admits(id, m.projects[id].revokesSigned))
+		s.want("the name of "+id.String()+at, g.Policy().Project(id).Name, m.projects[id].name)
+		s.want("whether the list has "+id.String()+at, fmt.Sprint(slices.Contains(g.Policy().IDs(), id)), fmt.Sprint(m.has(id)))
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 func withName(name string) string { return `{"name": "` + name + `"}` }
 
-func TestNames_MayHaveAnySpaceAndJoiners(t *testing.T) {
+func TestNames_AllowUnicodeSpacesAndJoiners(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, "projects: {LISTED: {name: 山田\u3000本社}}")
 		for _, name := range []string{"株式会社\u3000山田商店", "Dupont\u00a0SA", "نرم\u200cافزار", "ශ්\u200dරී", "അവന്\u200d"} {
@@ -23,7 +23,7 @@ func TestNames_MayHaveAnySpaceAndJoiners(t *testing.T) {
 	})
 }
 
-func TestNames_ThatLookAlikeAreTaken(t *testing.T) {
+func TestNames_LookalikesConflict(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, "projects: {LISTED: {name: our staff}}")
 		g.must(g.create(acme, withName("Café Acme")))
@@ -40,7 +40,7 @@ func TestNames_ThatLookAlikeAreTaken(t *testing.T) {
 	})
 }
 
-func TestNames_StoredBeforeTheyCountedAsEqualStayValid(t *testing.T) {
+func TestNames_AlreadyStoredLookalikesStayValid(t *testing.T) {
 	const composed, decomposed, invisible = "Caf\u00e9", "Cafe\u0301", "\u3164"
 	blank := uuid.New()
 	stored := map[uuid.UUID]string{acme: composed, globex: decomposed, blank: invisible}

@@ -40,7 +40,7 @@ func TestPlanless_WarnsOnlyIfAProjectIsUnlimitedByMistake(t *testing.T) {
 			g.must(g.patch(acme, `{"plan": "free"}`))
 			settle()
 			if warnings := g.Warnings(); len(warnings) > 0 {
-				t.Errorf("%s with %q: after the project has got a plan, the warnings are %q", c.entry, c.file, warnings)
+				t.Errorf("%s with %q: after assigning a plan, the warnings are %q, want none", c.entry, c.file, warnings)
 			}
 		})
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// wantHistory checks the list of changes against the table, and the plan that a bill would give acme.
+// wantHistory checks that the listed changes match the table and that acme would be billed for the given plan.
 func (g *gateway) wantHistory(when string, db *table, plan string) {
 	g.t.Helper()
 	listed, err := g.Changes(g.t.Context(), uuid.Nil, 1, 100)
@@ -22,7 +22,7 @@ func (g *gateway) wantHistory(when string, db *table, plan string) {
 	past, err := g.PolicyAt(g.t.Context(), time.Now().Add(time.Hour))
 	g.must(err)
 	if got := past.Project(acme).Plan; got != plan {
-		g.t.Errorf("%s, a bill has the plan %q, want %q", when, got, plan)
+		g.t.Errorf("%s, PolicyAt returned the plan %q, want %q", when, got, plan)
 	}
 }
 
@@ -55,7 +55,7 @@ func TestSearch_IgnoresAFormerPrimary(t *testing.T) {
 }
 
 func TestSearch_WorksWhileLoginsAreRefused(t *testing.T) {
-	inScene(t, func(s *scene) {
+	withScenario(t, func(s *scenario) {
 		g := s.start(s.db, true)
 		g.wantHistory("at first", s.db, "")
 
@@ -81,7 +81,7 @@ func TestPolicyAt_ReadsEveryPage(t *testing.T) {
 		past, err := g.PolicyAt(t.Context(), time.Now())
 		g.must(err)
 		if got := past.Project(acme).Plan; got != "pro" {
-			t.Errorf("a bill has the plan %q, want that of the last change, pro", got)
+			t.Errorf("PolicyAt returned the plan %q, want pro from the last change", got)
 		}
 	})
 }
