@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-func TestRedact(t *testing.T) {
-	for url, want := range map[string]string{ // "": invalid
+func TestRedact_RemovesCredentialsOrRejectsTheURL(t *testing.T) {
+	for url, want := range map[string]string{ // an empty want means that the URL is invalid
 		"postgres://db": "postgres://db",
 		"postgresql://me:secret@db:5432/locks?sslmode=verify-full": "postgresql://db:5432/locks",
 		"postgres://me:secret@db-1:5432,[::1]:5433,db-3/locks":     "postgres://db-1:5432,[::1]:5433,db-3/locks",
@@ -27,7 +27,7 @@ func TestRedact(t *testing.T) {
 	} {
 		got, err := Redact(url)
 		if got != want || (err == nil) != (want != "") || err != nil && strings.Contains(err.Error(), "secret") {
-			t.Errorf("%s: %q, %v; want %q", url, got, err, want)
+			t.Errorf("Redact(%q) = %q, %v; want %q, and no secret in any error", url, got, err, want)
 		}
 	}
 }
@@ -47,7 +47,7 @@ func TestRedact_NamesTheMistake(t *testing.T) {
 		"postgres://db/locks?options=-c%20a=b":             "= in the value of options has to be %3D",
 	} {
 		if _, err := Redact(url); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", url, err, want)
+			t.Errorf("Redact(%q): got the error %v, want one containing %q", url, err, want)
 		}
 	}
 }
@@ -58,7 +58,7 @@ func TestSetsSearchPath(t *testing.T) {
 		"": false, "?application_name=search_path": false,
 	} {
 		if got := SetsSearchPath("postgres://db/locks" + query); got != want {
-			t.Errorf("%s: got %t", query, got)
+			t.Errorf("SetsSearchPath with the query %q = %t, want %t", query, got, want)
 		}
 	}
 }
