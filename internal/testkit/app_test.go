@@ -10,7 +10,7 @@ import (
 	"github.com/valyala/fasthttp/fasthttputil"
 )
 
-// lateApp is an app whose goroutine has to wait for a processor.
+// lateApp is an app that starts serving late, as if its goroutine were waiting for a CPU.
 type lateApp struct {
 	*fiber.App
 	hasEnded bool
@@ -31,6 +31,6 @@ func TestServeApp_StopsAnAppThatHasNotStartedYet(t *testing.T) {
 		if !app.hasEnded {
 			t.Error("the app still serves after stop has returned")
 		}
-		time.Sleep(time.Minute) // fasthttp's cleaner of idle workers ends after its next pause
+		time.Sleep(time.Minute) // lets fasthttp's idle-worker cleanup goroutine wake up and exit
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// recorder is a test that only counts its failures.
+// recorder is a testing.TB that counts failures instead of reporting them.
 type recorder struct {
 	testing.TB
 	failures int
