@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// No test would open the data of a release that the list lacks.
+// If a release is missing from the list, no test ever opens its recorded data.
 func TestReleases_ListAllRecordedData(t *testing.T) {
 	const suffix = ".audit.jsonl"
 	logs, err := filepath.Glob("../../../lockcore/store/*/testdata/*" + suffix)
