@@ -2,7 +2,7 @@ package humanize
 
 import "testing"
 
-func TestSizes_ChooseTheirUnit(t *testing.T) {
+func TestSize_FormatsWithASuitableUnit(t *testing.T) {
 	for _, c := range []struct {
 		bytes                  int64
 		exact, decimal, binary string
