@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWriter_CellsStayText(t *testing.T) {
+func TestWriter_EscapesFormulasAndControlCharacters(t *testing.T) {
 	for cell, want := range map[string]string{
 		"user-7@a.test":  "user-7@a.test",
 		"=1+1":           "'=1+1",
@@ -13,7 +13,7 @@ func TestWriter_CellsStayText(t *testing.T) {
 		"-1":             "'-1",
 		"@SUM(A1)":       "'@SUM(A1)",
 		"＝1":             "'＝1",
-		" =1":            `" '=1"`, //nolint:gocritic // the space is the case
+		" =1":            `" '=1"`, //nolint:gocritic // the leading space is intentional
 		"山田\u3000商店":     "山田\u3000商店",
 		"\u200d\u3000=1": "\u200d\u3000'=1",
 		"a;=1":           "a;'=1",
