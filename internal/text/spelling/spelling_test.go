@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-func TestIsPrint_TakesSpacesAndJoinersButNoControls(t *testing.T) {
+func TestIsPrint_AcceptsSpacesAndJoinersButNotControls(t *testing.T) {
 	for _, c := range "a山 \u00a0\u2009\u3000\u200c\u200d\u180e\ufe0f" {
 		if !IsPrint(c) {
 			t.Errorf("%U isn't printable, want it to be", c)
@@ -22,7 +22,7 @@ func TestIsPrint_TakesSpacesAndJoinersButNoControls(t *testing.T) {
 	}
 }
 
-func TestFold_JoinsOnlySpellingsOfOneName(t *testing.T) {
+func TestFold_MatchesOnlySpellingsOfTheSameName(t *testing.T) {
 	names := [][]string{
 		{"acme", "ACME", "acme\u200d", "ac\u200cme", "acme\ufe0f", "acme\u3164", "\u034facme", "acme\u2800", "acme \u200d"},
 		{"ac me", "ac\u3000me", "ac\u00a0me", "ac  me", "ac \u200d me"},
@@ -49,7 +49,7 @@ func TestFold_JoinsOnlySpellingsOfOneName(t *testing.T) {
 	}
 }
 
-// A registry finds names by their Fold, so each spelling that 0.6.0 has found must have the same one.
+// The registry looks up names by their folded form, so all spellings that match in 0.6.0 must fold to the same string.
 func TestFold_IgnoresTheCaseAndEncodingOfEveryLetter(t *testing.T) {
 	for c := range rune(0x20000) {
 		if !unicode.IsLetter(c) {
