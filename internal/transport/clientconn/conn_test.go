@@ -22,7 +22,7 @@ func TestConn_CloseWaitsForASlowClient(t *testing.T) {
 		client, server := net.Pipe()
 		c := &Conn{Conn: halfClosable{server}, listener: &Listener{}}
 		SetUnread(c, true)
-		go c.Close() //nolint:errcheck // the client sees it
+		go c.Close() //nolint:errcheck // the client's writes check the outcome
 		for range 3 {
 			time.Sleep(lingerTime / 4)
 			if _, err := io.WriteString(client, "the rest of a request"); err != nil {
@@ -31,7 +31,7 @@ func TestConn_CloseWaitsForASlowClient(t *testing.T) {
 		}
 		time.Sleep(lingerTime)
 		if _, err := io.WriteString(client, "too late"); !errors.Is(err, io.ErrClosedPipe) {
-			t.Errorf("the connection is still open: %v", err)
+			t.Errorf("writing after the linger time: got %v, want io.ErrClosedPipe", err)
 		}
 	})
 }
@@ -47,7 +47,7 @@ func newClient(t *testing.T) (client net.Conn, server *Conn) {
 	return client, server
 }
 
-func TestConn_FirstRequestMayComeLate(t *testing.T) {
+func TestConn_FirstRequestMayArriveLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client, server := newClient(t)
 		go func() {
@@ -56,7 +56,7 @@ func TestConn_FirstRequestMayComeLate(t *testing.T) {
 		}()
 		got, err := io.ReadAll(server)
 		if string(got) != "GET " || !errors.Is(err, os.ErrDeadlineExceeded) {
-			t.Errorf("got %q, %v", got, err)
+			t.Errorf("reading a late, partial request: got %q, %v; want its first bytes and a timeout", got, err)
 		}
 	})
 }
@@ -65,12 +65,12 @@ func TestConn_SilentClientGetsNoResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, server := newClient(t)
 		if got, err := io.ReadAll(server); len(got) > 0 || err != nil { // on io.EOF, fasthttp doesn't respond
-			t.Errorf("got %q, %v", got, err)
+			t.Errorf("reading from a silent client: got %q, %v; want no data and a clean EOF", got, err)
 		}
 	})
 }
 
-func TestNoteResponse_IsBusyOnlySoonAfterAnother(t *testing.T) {
+func TestNoteResponse_ReportsBusyOnlyForCloselySpacedResponses(t *testing.T) {
 	now := clock() + int64(time.Hour)
 	noteResponse(now)
 	for _, gap := range []time.Duration{busyGap / 2, 5 * time.Millisecond, busyGap / 2} {

@@ -26,13 +26,13 @@ import (
 
 var loopback = configs.Networks{netip.MustParsePrefix("127.0.0.1/32")}
 
-// http2Server is a listener with HTTP/2, and a server that responds with the scheme and the client's address.
+// http2Server is an HTTP/2-enabled listener whose server responds with the scheme and the client's address.
 type http2Server struct {
 	*Listener
 
 	t      *testing.T
 	log    testkit.Log
-	held   chan struct{} // gets a value for each request for /held that waits for finish
+	held   chan struct{} // receives a value for each /held request, which then blocks until finish is called
 	finish func()
 }
 
@@ -76,7 +76,7 @@ func startHTTP2(t *testing.T, limit int, configure ...func(*Listener)) *http2Ser
 	return s
 }
 
-// wantForgotten checks that the listener keeps nothing of closed connections.
+// wantForgotten checks that the listener retains no state for closed connections.
 func (s *http2Server) wantForgotten() {
 	testkit.Eventually(s.t, "the listener has forgotten all connections, streams and uploads", func() bool {
 		s.mu.Lock()
@@ -101,7 +101,7 @@ func withTLS(t *testing.T) func(*Listener) {
 	}
 }
 
-// dial connects, and sends these bytes first.
+// dial opens a connection and writes start to it.
 func (s *http2Server) dial(start string) net.Conn {
 	s.t.Helper()
 	conn, err := (&net.Dialer{}).DialContext(s.t.Context(), "tcp", s.Addr().String())
@@ -120,7 +120,7 @@ func (s *http2Server) connectFrom(address string, settings ...http2.Setting) *h2
 	return h2test.New(s.t, s.dial("PROXY TCP4 "+address+" 192.0.2.99 1234 443\r\n"), settings...)
 }
 
-// handshake returns a TLS connection, and the protocol that the server has chosen.
+// handshake returns a TLS connection and the negotiated protocol.
 func (s *http2Server) handshake(protocols ...string) (*tls.Conn, string) {
 	s.t.Helper()
 	conn := tls.Client(s.dial(""), &tls.Config{InsecureSkipVerify: true, NextProtos: protocols}) //nolint:gosec // our own server
@@ -130,7 +130,7 @@ func (s *http2Server) handshake(protocols ...string) (*tls.Conn, string) {
 	return conn, conn.ConnectionState().NegotiatedProtocol
 }
 
-// hold sends requests that the server is handling until finish is called.
+// hold sends count requests that stay in flight until finish is called. It returns the last stream id.
 func (s *http2Server) hold(c *h2test.Client, count int) (last uint32) {
 	for range count {
 		last = c.Get("/held")
@@ -209,28 +209,28 @@ func TestHTTP2_TrustedProxyGetsMoreStreams(t *testing.T) {
 	}
 }
 
-func TestHTTP2_OneAddressGetsItOn64Connections(t *testing.T) {
+func TestHTTP2_IsLimitedTo64ConnectionsPerAddress(t *testing.T) {
 	secure := startHTTP2(t, 1000, withTLS(t))
 	plain := startHTTP2(t, 1000, proxied)
 	balanced := startHTTP2(t, 1000, trusted)
 	var first *tls.Conn
 	for range maxClientHTTP2Conns {
-		secure.handshake("http/1.1") // doesn't count
+		secure.handshake("http/1.1") // doesn't count toward the limit
 		first, _ = secure.handshake("h2")
-		h2test.New(t, first) // without a preface, a busy machine would see it time out
+		h2test.New(t, first) // sends the preface, or the connection could time out on a busy machine
 		plain.connectFrom("192.0.2.1").Sync()
 		balanced.connect().Sync()
 	}
 
 	if _, got := secure.handshake("h2", "http/1.1"); got != "http/1.1" {
-		t.Errorf("a further TLS connection got %s, want http/1.1", got)
+		t.Errorf("a TLS connection over the limit got %s, want http/1.1", got)
 	}
 	_ = first.Close()
-	testkit.Eventually(t, "a closed connection makes space", func() bool { _, got := secure.handshake("h2", "http/1.1"); return got == "h2" })
+	testkit.Eventually(t, "HTTP/2 is offered again", func() bool { _, got := secure.handshake("h2", "http/1.1"); return got == "h2" })
 
 	c := plain.connectFrom("192.0.2.1")
 	if got := c.Await(c.Get("/")); got.Status != 0 || plain.log.Count("refusing HTTP/2", "192.0.2.1") != 1 {
-		t.Errorf("a further connection without TLS got %+v, and the log is %q; want no response, and a warning", got, plain.log.String())
+		t.Errorf("a plaintext connection over the limit got %+v, and the log is %q; want no response, and a warning", got, plain.log.String())
 	}
 	c = plain.connectFrom("192.0.2.2")
 	wantServed(t, "another address", c.Await(c.Get("/")))
@@ -238,7 +238,7 @@ func TestHTTP2_OneAddressGetsItOn64Connections(t *testing.T) {
 	wantServed(t, "a trusted proxy", c.Await(c.Get("/")))
 }
 
-func TestHTTP2_CrowdedListenerPrefersHTTP1(t *testing.T) {
+func TestHTTP2_ListenerWithManyConnectionsPrefersHTTP1(t *testing.T) {
 	s := startHTTP2(t, 16, withTLS(t))
 	var got []string
 	for range 5 {
@@ -253,12 +253,12 @@ func TestHTTP2_CrowdedListenerPrefersHTTP1(t *testing.T) {
 	}
 
 	s.hold(h2test.New(t, surplus), 1)
-	s.wantOpen(7) // the last connection counts beside its stream
+	s.wantOpen(7) // the surplus connection counts in addition to its stream
 	s.finish()
 	s.wantOpen(6)
 }
 
-func TestHTTP2_StreamsCountInPlaceOfTheirConnection(t *testing.T) {
+func TestHTTP2_StreamsCountInsteadOfTheirConnection(t *testing.T) {
 	s := startHTTP2(t, 100)
 	c := s.connect()
 	c.Sync()
@@ -267,7 +267,7 @@ func TestHTTP2_StreamsCountInPlaceOfTheirConnection(t *testing.T) {
 	s.hold(c, 1)
 	s.wantOpen(1)
 
-	c.Reset(s.hold(c, 2)) // it counts until its handler has returned
+	c.Reset(s.hold(c, 2)) // a reset stream still counts until its handler returns
 	c.Sync()
 	s.wantOpen(3)
 
@@ -295,14 +295,14 @@ func TestHTTP2_StreamWaitsAtAFullListener(t *testing.T) {
 	waiting := c.Get("/")
 	testkit.Eventually(t, "the stream waits", func() bool { return s.addWaiting(0) == 1 })
 	if got := c.Await(c.Get("/")); !got.IsReset {
-		t.Errorf("a stream beyond those that may wait got %+v, want a reset", got)
+		t.Errorf("a stream over the waiting limit got %+v, want a reset", got)
 	}
 
 	s.finish()
 	wantServed(t, "the waiting stream", c.Await(waiting))
 }
 
-func TestHTTP2_StrangersCantShutOutAHolder(t *testing.T) {
+func TestHTTP2_UnauthenticatedClientsCannotStarveALockHolder(t *testing.T) {
 	for name, open := range map[string]func(*h2test.Client){
 		"stalled bodies":   func(c *h2test.Client) { c.Post("/", 10) },
 		"unread responses": func(c *h2test.Client) { c.Get("/") },
@@ -314,11 +314,11 @@ func TestHTTP2_StrangersCantShutOutAHolder(t *testing.T) {
 			s.hold(holder, 1) // so its next stream counts as another connection
 
 			for i := range 3 {
-				stranger := s.connectFrom(fmt.Sprint("198.51.100.", i), h2test.NoWindow)
+				attacker := s.connectFrom(fmt.Sprint("198.51.100.", i), h2test.NoWindow)
 				for range 100 {
-					open(stranger)
+					open(attacker)
 				}
-				stranger.Sync()
+				attacker.Sync()
 			}
 
 			wantServed(t, "the holder", holder.Await(holder.Get("/")))
@@ -335,9 +335,9 @@ func TestHTTP2_StalledConnectionsAreEvictedOrClosedWithOneWarning(t *testing.T) 
 	t.Parallel()
 	s := startHTTP2(t, 8, proxied)
 	for i := range 8 {
-		stranger := s.connectFrom(fmt.Sprint("198.51.100.", i), h2test.NoWindow)
-		refused := stranger.Get("/", "connection", "close") // x/net responds 400 itself
-		stranger.AwaitPart(refused, func(r h2test.Response) bool { return r.Status != 0 })
+		attacker := s.connectFrom(fmt.Sprint("198.51.100.", i), h2test.NoWindow)
+		refused := attacker.Get("/", "connection", "close") // x/net responds 400 itself
+		attacker.AwaitPart(refused, func(r h2test.Response) bool { return r.Status != 0 })
 	}
 	if busy := s.busy.Load(); busy != 0 {
 		t.Errorf("%d stalled connections can't be evicted, want 0", busy)
@@ -368,7 +368,7 @@ func TestHTTP2_EvictedConnectionGetsGoAway(t *testing.T) {
 	idle.Until("the idle connection gets GOAWAY and is closed", func(s h2test.State) bool { return s.HasGoAway && s.IsClosed })
 }
 
-func TestHTTP2_UploadsShareABoundedMemory(t *testing.T) {
+func TestHTTP2_UploadsShareAMemoryBudget(t *testing.T) {
 	const fitting = 8
 	s := startHTTP2(t, 2*fitting*h2.Window/uploadUnit, trusted)
 	c := s.connect()
@@ -400,7 +400,7 @@ func TestHTTP2_UploadsShareABoundedMemory(t *testing.T) {
 	}
 }
 
-func TestHTTP2_ShutdownSendsGoAwayAtOnce(t *testing.T) {
+func TestHTTP2_ShutdownSendsGoAwayImmediately(t *testing.T) {
 	s := startHTTP2(t, 100)
 	busy, idle := s.connect(), s.connect()
 	id := s.hold(busy, 1)
@@ -411,7 +411,7 @@ func TestHTTP2_ShutdownSendsGoAwayAtOnce(t *testing.T) {
 	busy.Until("the busy connection gets GOAWAY", hasGoAway)
 	idle.Until("the idle connection gets GOAWAY and is closed", func(s h2test.State) bool { return s.HasGoAway && s.IsClosed })
 	if len(stopped) > 0 {
-		t.Error("Shutdown has returned during a request")
+		t.Error("Shutdown returned while a request was in flight")
 	}
 
 	s.finish()
@@ -440,7 +440,7 @@ func TestHTTP2_DrainSendsGoAwayWithTheFirstResponse(t *testing.T) {
 		t.Error("a new connection got GOAWAY before its first request")
 	}
 	wantServed(t, "a new connection", c.Await(c.Get("/")))
-	c.Until("GOAWAY has come with the response", hasGoAway)
+	c.Until("GOAWAY arrives with the response", hasGoAway)
 
 	s.finish()
 	<-drained

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// burst serves n streams at the same time, and waits until they have ended.
+// burst serves n streams concurrently and waits for them to finish.
 func burst(w *workers, n int) {
 	for range n {
 		w.start(&Conn{})
@@ -16,8 +16,8 @@ func burst(w *workers, n int) {
 	synctest.Wait()
 }
 
-func TestWorkers_AreReusedAndBoundedAndEnd(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { // fails if a goroutine is left
+func TestWorkers_IdleWorkersAreReusedCappedAndStopped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // fails if a goroutine leaks
 		w := newWorkers(func(net.Conn) error {
 			time.Sleep(time.Millisecond)
 			return nil
@@ -32,7 +32,7 @@ func TestWorkers_AreReusedAndBoundedAndEnd(t *testing.T) {
 
 		burst(w, 3)
 		burst(w, 3)
-		wantIdle("after twice three streams", 3)
+		wantIdle("after two bursts of three streams", 3)
 
 		burst(w, 2*maxIdleWorkers)
 		wantIdle("after a burst", maxIdleWorkers)
@@ -45,6 +45,6 @@ func TestWorkers_AreReusedAndBoundedAndEnd(t *testing.T) {
 		wantIdle("after close", 0)
 
 		burst(w, 3)
-		wantIdle("after streams that came later", 0)
+		wantIdle("after streams that started after close", 0)
 	})
 }

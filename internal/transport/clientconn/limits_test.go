@@ -15,7 +15,7 @@ func TestDescriptors_UpstreamsLeaveEnoughForEverythingElse(t *testing.T) {
 	}
 }
 
-func TestDescriptors_LimitsOfTheManual(t *testing.T) {
+func TestDescriptors_LimitsMatchTheManual(t *testing.T) {
 	for all, want := range map[descriptors]int{1024: 352, 4096: 1696, 65536: 45984} {
 		if got := all.upstreams(false); got != want {
 			t.Errorf("with %d descriptors, upstreams get %d connections, want %d", all, got, want)

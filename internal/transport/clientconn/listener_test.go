@@ -16,11 +16,11 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// fakeListener accepts connections without a network, after a few errors.
+// fakeListener returns each error in errs, then accepts in-memory connections.
 type fakeListener struct {
 	net.Listener
 	errs   []error
-	peers  []string // the client of each connection; the last one opens all others
+	peers  []string // client address of each connection; the last one is reused for the rest
 	closed atomic.Bool
 }
 
@@ -72,13 +72,13 @@ func accept(l net.Listener) <-chan accepted {
 	return result
 }
 
-// acceptAll accepts connections, a second apart.
+// acceptAll accepts count connections, one second apart.
 func acceptAll(t *testing.T, l net.Listener, count int) (all []net.Conn) {
 	t.Helper()
 	for range count {
 		got := accept(l)
 		if len(got) == 0 {
-			t.Fatalf("connection %d has to wait", len(all)+1)
+			t.Fatalf("Accept blocked on connection %d, want it accepted immediately", len(all)+1)
 		}
 		result := <-got
 		if result.err != nil {
@@ -90,7 +90,7 @@ func acceptAll(t *testing.T, l net.Listener, count int) (all []net.Conn) {
 	return all
 }
 
-// isOpen reports whether a connection was left open by the listener.
+// isOpen reports whether the listener has left c open.
 func isOpen(c net.Conn) bool {
 	synctest.Wait()
 	return c.SetDeadline(time.Time{}) == nil
@@ -115,7 +115,7 @@ func TestLimit_ClosesTheLongestIdleConnection(t *testing.T) {
 	})
 }
 
-// Several idle connections are closed at a time, but not those on which a request is about to arrive.
+// The listener closes idle connections in batches, but skips new ones, whose first request is about to arrive.
 func TestLimit_SparesNewConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := Limit(&fakeListener{}, 128)
@@ -126,7 +126,8 @@ func TestLimit_SparesNewConnections(t *testing.T) {
 		}
 		acceptAll(t, l, 1)
 		if isOpen(all[0]) || !isOpen(all[126]) || !isOpen(all[127]) {
-			t.Errorf("open: idle %v, new %v and %v", isOpen(all[0]), isOpen(all[126]), isOpen(all[127]))
+			t.Errorf("idle connection open: %v, new connections open: %v and %v; want false, true and true",
+				isOpen(all[0]), isOpen(all[126]), isOpen(all[127]))
 		}
 	})
 }
@@ -141,7 +142,7 @@ func TestLimit_ConnectionsInUseAreNotClosed(t *testing.T) {
 		if len(third) > 0 {
 			t.Fatal("accepted a third connection")
 		}
-		for range 2 { // closing it twice makes room for only one
+		for range 2 { // closing twice must free capacity for only one connection
 			_ = all[0].Close()
 		}
 		BeginRequest((<-third).conn)
@@ -155,12 +156,12 @@ func TestLimit_ConnectionsInUseAreNotClosed(t *testing.T) {
 			}
 		}
 		if got := <-fourth; !errors.Is(got.err, net.ErrClosed) {
-			t.Errorf("closed while waiting: %v", got.err)
+			t.Errorf("closing the listener during Accept: got %v, want net.ErrClosed", got.err)
 		}
 	})
 }
 
-func TestLimit_FinishedResponseIsSparedBriefly(t *testing.T) {
+func TestLimit_EvictionWaitsBrieflyForAnUnwrittenResponse(t *testing.T) {
 	for isWritten, want := range map[bool]time.Duration{false: responseGrace, true: 0} {
 		synctest.Test(t, func(t *testing.T) {
 			l := Limit(&fakeListener{peers: []string{"192.0.2.1", "192.0.2.2"}}, 1)
@@ -192,10 +193,10 @@ func TestLimit_OneClientCantTakeAllConnections(t *testing.T) {
 		}
 		last := acceptAll(t, l, 1)[0]                                          // the two before it are refused
 		if got := last.RemoteAddr().(*net.TCPAddr).IP.String(); got != other { //nolint:errcheck // set by the test
-			t.Errorf("accepted a connection of %s", got)
+			t.Errorf("accepted a connection from %s, want %s", got, other)
 		}
 		if log.Count("GATEWAY_TRUSTED_PROXIES", "2001:db8::") != 1 {
-			t.Errorf("the log has %s", log)
+			t.Errorf("the log has %s, want one warning that names the client and GATEWAY_TRUSTED_PROXIES", log)
 		}
 	})
 }
@@ -205,9 +206,9 @@ func TestLimit_ClientWithManyConnectionsLosesThemFirst(t *testing.T) {
 		const greedy = "192.0.2.1"
 		l := Limit(&fakeListener{peers: []string{"192.0.2.2", greedy, greedy, greedy, greedy, greedy, greedy, "192.0.2.3"}}, 8)
 		first := acceptAll(t, l, 1)[0]
-		acceptAll(t, l, 13) // soon after that, its turn would come too
+		acceptAll(t, l, 13) // with a few more, the first connection would be evicted too
 		if !isOpen(first) {
-			t.Error("closed the only connection of a client")
+			t.Error("the listener closed a client's only connection, want it to evict the greedy client's first")
 		}
 	})
 }
@@ -234,11 +235,12 @@ func TestShutdown_ClosesIdleConnectionsAndWaitsForOthers(t *testing.T) {
 		go func() { done <- l.Shutdown(t.Context()) }()
 		time.Sleep(drainPause)
 		if isOpen(idle) || !isOpen(inUse) || !isOpen(fresh) || !IsRetired(inUse) {
-			t.Errorf("open: idle %v, in use %v, fresh %v", isOpen(idle), isOpen(inUse), isOpen(fresh))
+			t.Errorf("during shutdown, open: idle %v, in use %v, fresh %v; want only the idle one closed, and the one in use retired",
+				isOpen(idle), isOpen(inUse), isOpen(fresh))
 		}
 		time.Sleep(requestGrace)
 		if isOpen(fresh) || len(done) > 0 {
-			t.Errorf("after %v: fresh connection open %v, done %v", requestGrace, isOpen(fresh), len(done) > 0)
+			t.Errorf("after %v: fresh connection open %v, Shutdown returned %v; want neither", requestGrace, isOpen(fresh), len(done) > 0)
 		}
 		_ = inUse.Close()
 		if err := <-done; err != nil {
@@ -261,7 +263,7 @@ func TestLimit_ReturnsOtherErrors(t *testing.T) {
 		l := Limit(&fakeListener{errs: []error{syscall.EINVAL, syscall.EINVAL}}, 1)
 		for range 2 { // the first error must not use up the limit
 			if got := <-accept(l); !errors.Is(got.err, syscall.EINVAL) {
-				t.Errorf("got %v", got.err)
+				t.Errorf("Accept returned %v, want EINVAL", got.err)
 			}
 		}
 	})

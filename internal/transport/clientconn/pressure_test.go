@@ -16,12 +16,12 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-func TestPressure_RisesWithTheBusyConnections(t *testing.T) {
+func TestPressure_RisesWithBusyConnections(t *testing.T) {
 	everyone := configs.Networks{netip.MustParsePrefix("0.0.0.0/0")}
 	for name, c := range map[string]struct {
 		trusted     configs.Networks
 		connections int
-		last        int // the last request before the part for locks
+		last        int // last request before only the capacity reserved for locks remains
 	}{
 		"of the listener":        {everyone, 64, 64 * 15 / 16},
 		"of one address's share": {nil, 64 * 3 / 4, 64 * 3 / 4 * 15 / 16},
@@ -38,13 +38,13 @@ func TestPressure_RisesWithTheBusyConnections(t *testing.T) {
 				}
 			}
 			if last != c.last {
-				t.Errorf("%s: the part for locks begins after request %d, want %d", name, last, c.last)
+				t.Errorf("%s: the capacity reserved for locks begins after request %d, want %d", name, last, c.last)
 			}
 		})
 	}
 }
 
-func TestPressure_OfOneAddressSparesOthers(t *testing.T) {
+func TestPressure_BusyAddressDoesNotAffectOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		all := acceptAll(t, Limit(&fakeListener{peers: []string{"192.0.2.2", "192.0.2.1"}}, 64), 47)
 		for _, c := range all {
@@ -52,7 +52,7 @@ func TestPressure_OfOneAddressSparesOthers(t *testing.T) {
 		}
 
 		if other, own := PressureOn(all[0]), PressureOn(all[1]); other.IsReserved() || !own.IsReserved() {
-			t.Errorf("one address has 46 of 64 places, and gets %+v; another gets %+v; want only the first reserved", own, other)
+			t.Errorf("an address with 46 of 64 connections got %+v, and another got %+v; want IsReserved only for the first", own, other)
 		}
 	})
 }
@@ -72,7 +72,7 @@ func TestPressure_EndsWithTheRequest(t *testing.T) {
 
 			end(c)
 			if after := PressureOn(c); during.Listener.Used != 1 || after.Listener.Used != 0 {
-				t.Errorf("the only place has %+v during a request and %+v after %s, want it used and then free", during, after, name)
+				t.Errorf("the only connection has the pressure %+v during a request and %+v after %s, want it used and then free", during, after, name)
 			}
 		})
 	}
@@ -81,11 +81,11 @@ func TestPressure_EndsWithTheRequest(t *testing.T) {
 func (s *http2Server) wantBusy(want int64) {
 	s.t.Helper()
 	if got := testkit.Await(want, s.busy.Load); got != want {
-		s.t.Errorf("%d places count as busy, want %d", got, want)
+		s.t.Errorf("%d connections count as busy, want %d", got, want)
 	}
 }
 
-func TestPressure_CountsStreamsInPlaceOfTheirConnection(t *testing.T) {
+func TestPressure_CountsStreamsInsteadOfTheirConnection(t *testing.T) {
 	s := startHTTP2(t, 100)
 	s.hold(s.connect(), 3)
 	s.wantBusy(3)
@@ -94,7 +94,7 @@ func TestPressure_CountsStreamsInPlaceOfTheirConnection(t *testing.T) {
 	s.wantBusy(0)
 }
 
-func TestPressure_CountsASurplusConnectionBesideItsStreams(t *testing.T) {
+func TestPressure_CountsBothASurplusConnectionAndItsStreams(t *testing.T) {
 	s := startHTTP2(t, 7, withTLS(t), trusted)
 	s.handshake("h2")
 	surplus, _ := s.handshake("h2")
@@ -105,7 +105,7 @@ func TestPressure_CountsASurplusConnectionBesideItsStreams(t *testing.T) {
 	s.wantBusy(0)
 }
 
-func TestPressure_AddressHasOnlySoManyStreams(t *testing.T) {
+func TestPressure_ReflectsThePerAddressStreamLimit(t *testing.T) {
 	s := startHTTP2(t, 16<<10)
 	s.hold(s.connect(), 1)
 
@@ -114,17 +114,17 @@ func TestPressure_AddressHasOnlySoManyStreams(t *testing.T) {
 	for stream := range s.open {
 		stream.counts.busy.Add(maxClientHTTP2Conns*clientStreams - 2)
 		if got := PressureOn(stream); got.IsReserved() {
-			t.Errorf("next to many HTTP/1.1 requests, an address's only stream gets %+v, want space", got)
+			t.Errorf("alongside many HTTP/1.1 requests, an address's only stream got %+v, want free capacity", got)
 		}
 
 		stream.counts.busyStreams.Add(maxClientHTTP2Conns*clientStreams - 2)
 		if got := PressureOn(stream); !got.IsReserved() {
-			t.Errorf("an address can open only one further stream, and gets %+v, want only the part for locks left", got)
+			t.Errorf("an address one stream below its limit got %+v, want only the capacity reserved for locks left", got)
 		}
 	}
 }
 
-func TestLimit_DiscardedUploadGoesBeforeANewConnection(t *testing.T) {
+func TestLimit_EvictsADiscardedUploadBeforeANewConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := Limit(&fakeListener{peers: []string{"192.0.2.1", "192.0.2.2", "192.0.2.3"}}, 2)
 		all := acceptAll(t, l, 2)
@@ -143,7 +143,7 @@ func TestLimit_DiscardedUploadGoesBeforeANewConnection(t *testing.T) {
 	})
 }
 
-func TestHTTP2_DiscardedUploadsCantShutOutAHolder(t *testing.T) {
+func TestHTTP2_DiscardedUploadsCannotStarveALockHolder(t *testing.T) {
 	s := startHTTP2(t, 16)
 	customer := s.connect()
 	for range s.share() {

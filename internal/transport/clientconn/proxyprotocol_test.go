@@ -22,7 +22,7 @@ import (
 const (
 	balancer = "10.0.0.1"
 	visitor  = "203.0.113.7"
-	request  = "POST / HTTP/1.1\r\n\r\n" // begins with the same letter as a header
+	request  = "POST / HTTP/1.1\r\n\r\n" // begins with the same letter as a PROXY header
 
 	v1          = "PROXY TCP4 203.0.113.7 192.0.2.1 50000 80\r\n"
 	v2Signature = "\r\n\r\n\x00\r\nQUIT\n"
@@ -30,7 +30,7 @@ const (
 	v2          = v2Signature + "\x21\x11\x00\x0c" + v2Addresses
 )
 
-// scriptedConn is a connection whose peer sends what a reader has.
+// scriptedConn is a connection that reads its incoming data from sent.
 type scriptedConn struct {
 	fakeConn
 	sent io.Reader
@@ -44,13 +44,13 @@ func behindBalancer(use HeaderUse, limit int) *Listener {
 	return l
 }
 
-// receive lets a peer connect and send. It returns the connection, and all that the server gets from it.
+// receive simulates a peer that connects and sends data. It returns the connection and everything the server read.
 func receive(t *testing.T, l *Listener, peer string, sent io.Reader) (*Conn, string) {
 	t.Helper()
 	pipe, _ := net.Pipe()
 	c := l.newConn(scriptedConn{fakeConn{pipe, &net.TCPAddr{IP: net.ParseIP(peer)}}, sent})
 	if !l.admit(c) {
-		t.Fatalf("the listener has refused %s before it sent anything", peer)
+		t.Fatalf("the listener refused %s before it sent anything", peer)
 	}
 
 	got, err := io.ReadAll(c)
@@ -60,7 +60,7 @@ func receive(t *testing.T, l *Listener, peer string, sent io.Reader) (*Conn, str
 	return c, string(got)
 }
 
-func TestProxyProtocol_HeaderNamesThePeer(t *testing.T) {
+func TestProxyProtocol_HeaderSetsAddressAndScheme(t *testing.T) {
 	for name, test := range map[string]struct{ header, want string }{
 		"version 1":      {v1, "http " + visitor},
 		"IPv6":           {"PROXY TCP6 2001:db8::7 2001:db8::1 50000 443\r\n", "https 2001:db8::7"},
@@ -81,7 +81,7 @@ func TestProxyProtocol_HeaderNamesThePeer(t *testing.T) {
 	}
 }
 
-func TestProxyProtocol_WhoIsServedAndLogged(t *testing.T) {
+func TestProxyProtocol_HandlesEachModeAndKindOfPeer(t *testing.T) {
 	const invalid = "PROXY TCP4 nobody\r\n"
 	for name, test := range map[string]struct {
 		use                         HeaderUse
@@ -173,14 +173,14 @@ func TestProxyProtocol_LogsEachPeerOnceAMinute(t *testing.T) {
 			}
 
 			if one, all := log.Count("10.0.0.101"), log.Count(missingOptionalHeader); one != minute || all != minute*maxWarnedPeers {
-				t.Errorf("minute %d: %d warnings about one peer and %d in all, want %[1]d and %[4]d", minute, one, all, minute*maxWarnedPeers)
+				t.Errorf("minute %d: %d warnings about one peer and %d in total, want %[1]d and %[4]d", minute, one, all, minute*maxWarnedPeers)
 			}
 			time.Sleep(warnPause)
 		}
 	})
 }
 
-func TestProxyProtocol_StrangersHideNoWarning(t *testing.T) {
+func TestProxyProtocol_PublicPeersCannotSuppressOtherWarnings(t *testing.T) {
 	log := testkit.CaptureLog(t)
 	l := behindBalancer(HeaderRequired, 1000)
 	for i := range 2 * maxWarnedPeers {
@@ -193,7 +193,7 @@ func TestProxyProtocol_StrangersHideNoWarning(t *testing.T) {
 	}
 }
 
-func TestProxyProtocol_WithoutBalancersStrangersAreNotLogged(t *testing.T) {
+func TestProxyProtocol_PublicPeersAreNotLoggedWithoutBalancers(t *testing.T) {
 	log := testkit.CaptureLog(t)
 	l := behindBalancer(HeaderRequired, 4)
 	l.ProxyProtocol.From = nil
@@ -204,7 +204,7 @@ func TestProxyProtocol_WithoutBalancersStrangersAreNotLogged(t *testing.T) {
 	}
 }
 
-func TestProxyProtocol_ShareIsThatOfTheClient(t *testing.T) {
+func TestProxyProtocol_ConnectionShareIsPerClientNotPerBalancer(t *testing.T) {
 	l := behindBalancer(HeaderRequired, 4)
 	for range l.share() {
 		c, _ := receive(t, l, balancer, strings.NewReader(v1+request))
@@ -220,7 +220,7 @@ func TestProxyProtocol_ShareIsThatOfTheClient(t *testing.T) {
 	}
 }
 
-func TestProxyProtocol_HeaderAndRequestMayComeLate(t *testing.T) {
+func TestProxyProtocol_HeaderAndRequestMayArriveLate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client, server := net.Pipe()
 		l := behindBalancer(HeaderRequired, 4)
@@ -230,7 +230,7 @@ func TestProxyProtocol_HeaderAndRequestMayComeLate(t *testing.T) {
 		go func() {
 			for _, part := range []string{v2, request} {
 				time.Sleep(IdleTimeout / 3)
-				_, _ = io.WriteString(client, part) // the server shows whether it arrived
+				_, _ = io.WriteString(client, part) // a failure shows up in the read below
 			}
 		}()
 
@@ -272,10 +272,10 @@ func FuzzConnectionStart(f *testing.F) {
 		}
 
 		for _, c := range []*Conn{whole, split, unlisted} {
-			_ = c.Close() // a pipe never fails
+			_ = c.Close() // closing a pipe can't fail
 		}
 		if len(l.clients) > 0 {
-			t.Errorf("after all connections were closed, the listener counts %v", l.clients)
+			t.Errorf("after all connections were closed, the listener still tracks %v, want no clients", l.clients)
 		}
 	})
 }

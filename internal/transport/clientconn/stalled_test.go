@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-func TestHasTimedOut_AfterAFailedWriteOfHTTP2(t *testing.T) {
+func TestHasTimedOut_AfterAFailedHTTP2Write(t *testing.T) {
 	const setting = 10 * time.Minute
 	client := netip.MustParseAddr("192.0.2.1")
 
@@ -30,7 +30,7 @@ func TestHasTimedOut_AfterAFailedWriteOfHTTP2(t *testing.T) {
 			failWrite(t, conn, c.waits)
 
 			if got := HasTimedOut(&Conn{parent: conn.http2Conn}); got != c.want {
-				t.Errorf("after %s, a stream has timed out: %t, want %t", name, got, c.want)
+				t.Errorf("after %s, HasTimedOut = %t, want %t", name, got, c.want)
 			}
 		})
 	}
@@ -43,7 +43,7 @@ func TestTLS_CloseDoesNotWaitAgainForAStalledClient(t *testing.T) {
 
 	synctest.Test(t, func(t *testing.T) {
 		client, server := net.Pipe()
-		go tls.Client(client, &tls.Config{InsecureSkipVerify: true}).HandshakeContext(t.Context()) //nolint:errcheck,gosec // our own server sees it
+		go tls.Client(client, &tls.Config{InsecureSkipVerify: true}).HandshakeContext(t.Context()) //nolint:errcheck,gosec // our own server, checked below
 		conn := &tlsConn{Conn: tls.Server(&Conn{Conn: server, listener: listener}, listener.TLS)}
 		if err := conn.HandshakeContext(t.Context()); err != nil {
 			t.Fatal(err)
@@ -53,16 +53,16 @@ func TestTLS_CloseDoesNotWaitAgainForAStalledClient(t *testing.T) {
 		began := time.Now()
 		_ = conn.Close()
 		if waited := time.Since(began); waited > 0 {
-			t.Errorf("after a failed write, Close has waited for %v, want no wait", waited)
+			t.Errorf("after a failed write, Close waited for %v, want no wait", waited)
 		}
 	})
 }
 
-// failWrite writes to a client that doesn't read, until a deadline.
+// failWrite writes to a client that never reads, so the write times out after the given delay.
 func failWrite(t *testing.T, conn net.Conn, after time.Duration) {
 	t.Helper()
 	_ = conn.SetWriteDeadline(time.Now().Add(after)) // can't fail for an open pipe
 	if _, err := io.WriteString(conn, "response"); err == nil {
-		t.Fatal("a write without a reader has succeeded, want a timeout")
+		t.Fatal("a write without a reader succeeded, want a timeout")
 	}
 }
