@@ -16,8 +16,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-// The copy in net/http lacks security fixes before Go 1.26.9. From Go 1.27 on, x/net only wraps that copy.
-func TestConn_UsesTheServerThatItsOptionsAreFor(t *testing.T) {
+// The HTTP/2 server bundled in net/http lacks security fixes before Go 1.26.9. From Go 1.27 on, x/net just wraps it.
+func TestConn_ServerImplementationMatchesItsOptions(t *testing.T) {
 	want := "golang.org/x/net/http2"
 	if optionsFor(new(http.Server)).BaseConfig == nil {
 		want = "net/http"
@@ -43,7 +43,7 @@ func TestConn_OffersNoExtendedConnect(t *testing.T) {
 	})
 }
 
-func TestConn_CancelledRequestsHoldUpNoOther(t *testing.T) {
+func TestConn_CanceledRequestsDoNotBlockOthers(t *testing.T) {
 	s, c := connect(t)
 	for range 2 * s.conn.config.MaxStreams {
 		id := c.Get("/costly")
@@ -58,7 +58,7 @@ func TestConn_CancelledRequestsHoldUpNoOther(t *testing.T) {
 	}
 }
 
-func TestConn_WaitingUploadsHoldUpNoOtherBody(t *testing.T) {
+func TestConn_WaitingUploadsDoNotBlockOtherBodies(t *testing.T) {
 	s, c := connect(t)
 	for range 8 {
 		c.Send(c.Post("/upload", 2*Window), strings.Repeat("a", Window), false)
@@ -84,7 +84,7 @@ func TestConn_GoAwayLetsOpenStreamsFinish(t *testing.T) {
 			c.Get("/late")
 		}
 
-		go io.WriteString(stream, smallResponse) //nolint:errcheck // the client sees whether it worked
+		go io.WriteString(stream, smallResponse) //nolint:errcheck // a failure shows up at the client
 		c.AddWindow(id, 2)
 		if got := c.Await(id); got.Body != "ok" || !got.IsComplete {
 			t.Errorf("the open stream got %+v, want its response", got)
@@ -92,13 +92,13 @@ func TestConn_GoAwayLetsOpenStreamsFinish(t *testing.T) {
 	})
 }
 
-func TestConn_GoAwayBeforeThePrefaceIsSent(t *testing.T) {
+func TestConn_SendsGoAwayRequestedBeforeThePreface(t *testing.T) {
 	s, conn := serve(t)
 	s.conn.GoAway()
 	h2test.New(t, conn).Until("GOAWAY arrives", func(s h2test.State) bool { return s.HasGoAway })
 }
 
-func TestConn_GivesAStarvedGatewayTimeToCancelAResponse(t *testing.T) {
+func TestConn_GivesACPUStarvedGatewayTimeToCancelAResponse(t *testing.T) {
 	for delay, wantClosed := range map[time.Duration]bool{9 * time.Second: false, 12 * time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {
 			s, c := connect(t)
@@ -114,7 +114,7 @@ func TestConn_GivesAStarvedGatewayTimeToCancelAResponse(t *testing.T) {
 	}
 }
 
-func TestPacing_LimitsRefusalsThatTheClientDoesntRead(t *testing.T) {
+func TestPacing_LimitsUnreadErrorResponses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, c := connect(t, h2test.NoWindow)
 		go func() {
@@ -142,7 +142,7 @@ func TestPacing_LimitsRefusalsThatTheClientDoesntRead(t *testing.T) {
 	})
 }
 
-func TestPacing_SparesAClientThatReads(t *testing.T) {
+func TestPacing_DoesNotDisconnectAClientThatReads(t *testing.T) {
 	s, c := connect(t)
 	for range 50 {
 		c.Get("/", "connection", "close")
@@ -151,14 +151,14 @@ func TestPacing_SparesAClientThatReads(t *testing.T) {
 	}
 
 	if c.Sync(); s.hasEnded() {
-		t.Fatal("the connection has ended")
+		t.Fatal("the server closed the connection of a client that reads, want it open")
 	}
 	for range 50 {
 		<-s.streams
 	}
 }
 
-func TestPacing_SparesAStreamThatWaitsToBeAccepted(t *testing.T) {
+func TestPacing_DoesNotDisconnectWhileAStreamWaitsToBeAccepted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, conn := serve(t)
 		synctest.Wait()
@@ -174,8 +174,8 @@ func TestPacing_SparesAStreamThatWaitsToBeAccepted(t *testing.T) {
 	})
 }
 
-func TestPacing_GivesAStarvedGatewayTenSeconds(t *testing.T) {
-	for name, play := range map[string]func(*pacedConn){
+func TestPacing_GivesACPUStarvedGatewayTenSeconds(t *testing.T) {
+	for name, setUp := range map[string]func(*pacedConn){
 		"hasn't started": func(*pacedConn) {},
 		"has returned": func(c *pacedConn) {
 			c.count(1, 1)
@@ -188,7 +188,7 @@ func TestPacing_GivesAStarvedGatewayTenSeconds(t *testing.T) {
 			w := newWire(conn, nil, nil)
 			c := newPacedConn(w, w.interrupt)
 			c.tryOpening(1)
-			play(c)
+			setUp(c)
 
 			began := time.Now()
 			<-w.closed
@@ -199,21 +199,21 @@ func TestPacing_GivesAStarvedGatewayTenSeconds(t *testing.T) {
 	}
 }
 
-func TestPacing_LimitsAcknowledgementsThatTheClientDoesntRead(t *testing.T) {
+func TestPacing_LimitsUnreadPingAcknowledgements(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, conn := serve(t)
 		framer := http2.NewFramer(conn, nil)
 		_ = conn.SetWriteDeadline(time.Now().Add(time.Second))
 		_, _ = io.WriteString(conn, http2.ClientPreface)
 		_ = framer.WriteSettings()
-		synctest.Wait() // until the server's first write waits
+		synctest.Wait() // until the server's first write blocks
 
 		sent := 0
 		for sent < 1000 && framer.WritePing(false, [8]byte{}) == nil {
 			sent++
 		}
 		if sent > 2*framesPerWrite {
-			t.Errorf("the server has read %d PINGs without sending an answer, want about %d", sent, framesPerWrite)
+			t.Errorf("the server read %d PINGs without acknowledging any, want about %d", sent, framesPerWrite)
 		}
 	})
 }

@@ -16,7 +16,7 @@ import (
 
 const unreadTimeout = 30 * time.Second
 
-// served is a connection without a network. The test plays the server's part on its streams.
+// served is the server side of an in-memory connection. The test handles its streams in place of the HTTP server.
 type served struct {
 	conn    *Conn
 	streams chan *Stream

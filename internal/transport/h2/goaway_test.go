@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-// goAways returns the last stream id of each GOAWAY that has arrived when nothing else happens anymore.
+// goAways waits until all goroutines are blocked, then returns the last stream id from each GOAWAY received.
 func goAways(c *h2test.Client) (ids []uint32) {
 	synctest.Wait()
 	c.Until("nothing", func(s h2test.State) bool {
@@ -31,25 +31,25 @@ func TestAdvisoryGoAway_FollowsAResponseAndRefusesNoRequest(t *testing.T) {
 			s.isRetired.Store(true)
 			first := c.Get("/")
 			stream := <-s.streams
-			_, _ = io.WriteString(stream, response[:len(response)-1]) // the client sees whether it worked
+			_, _ = io.WriteString(stream, response[:len(response)-1]) // a failure shows up at the client
 			if got := goAways(c); len(got) > 0 {
-				t.Errorf("%s: GOAWAY has come before the end of the response", name)
+				t.Errorf("%s: GOAWAY arrived before the end of the response", name)
 			}
 			_, _ = io.WriteString(stream, response[len(response)-1:])
 
 			if got, want := goAways(c), []uint32{math.MaxInt32}; !soFar(c, first).IsComplete || !slices.Equal(got, want) {
-				t.Fatalf("%s: GOAWAY has named the streams %v, want the whole response and then %v", name, got, want)
+				t.Fatalf("%s: got GOAWAYs with the last stream ids %v, want the whole response and then %v", name, got, want)
 			}
 
 			crossing := c.Get("/")
 			_, _ = io.WriteString(<-s.streams, smallResponse)
 			if got := c.Await(crossing); got.Body != "ok" {
-				t.Errorf("%s: a request that has crossed the notice got %+v, want its response", name, got)
+				t.Errorf("%s: a request that raced with the advisory GOAWAY got %+v, want its response", name, got)
 			}
 
 			s.conn.GoAway()
 			if got, want := goAways(c), []uint32{math.MaxInt32, crossing}; !slices.Equal(got, want) {
-				t.Errorf("%s: in the end, GOAWAY has named the streams %v, want %v", name, got, want)
+				t.Errorf("%s: in the end, got GOAWAYs with the last stream ids %v, want %v", name, got, want)
 			}
 		})
 	}
@@ -64,9 +64,9 @@ func TestAdvisoryGoAway_NeverFollowsTheFinalGoAway(t *testing.T) {
 		s.conn.GoAway()
 		synctest.Wait()
 
-		_, _ = io.WriteString(stream, smallResponse) // the client sees whether it worked
+		_, _ = io.WriteString(stream, smallResponse) // a failure shows up at the client
 		if got := goAways(c); !soFar(c, id).IsComplete || !slices.Equal(got, []uint32{id}) {
-			t.Errorf("GOAWAY has named the streams %v, want only %d, and the whole response", got, id)
+			t.Errorf("got GOAWAYs with the last stream ids %v, want only %d, and the whole response", got, id)
 		}
 	})
 }

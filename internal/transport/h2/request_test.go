@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-// translate sends a request with a body in these parts, and returns what the server reads. Call it in a synctest bubble.
+// translate sends a request whose body is split into parts, and returns what the server reads. Call it in a synctest bubble.
 func translate(t *testing.T, fields []string, parts ...string) (text string, isRefusedByXNet bool, err error) {
 	s, c := connect(t)
 	id := c.Open(fields, len(parts) == 0)
@@ -43,26 +43,26 @@ func TestRequest_Translation(t *testing.T) {
 		fields, parts []string
 		want          string
 	}{
-		"no body":          {h2test.Head("PURGE", "//a/../%2f?b=%zz"), nil, "PURGE //a/../%2f?b=%zz HTTP/1.1\r\nHost: api.example\r\n\r\n"},
-		"known length":     {post("content-length", "3"), []string{"a", "bc"}, line + "Content-Length: 3\r\n\r\nabc"},
-		"empty body":       {post("content-length", "0"), []string{""}, line + "Content-Length: 0\r\n\r\n"},
-		"unknown length":   {post(), []string{"a", "bc"}, line + "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n2\r\nbc\r\n0\r\n\r\n"},
-		"split cookies":    {post("cookie", "a=1", "cookie", "b=2"), nil, line + "Cookie: a=1; b=2\r\n\r\n"},
-		"repeated header":  {post("x-a", "1", "x-a", "2"), nil, line + "X-A: 1\r\nX-A: 2\r\n\r\n"},
-		"the same Host":    {post("host", "api.example"), nil, line + "\r\n"},
-		"100-continue":     {post("content-length", "1", "expect", "100-continue"), []string{"a"}, line + "Content-Length: 1\r\nExpect: 100-continue\r\n\r\na"},
-		"space in method":  {h2test.Head("GET /locks", "/"), nil, malformedHead},
-		"space in path":    {h2test.Head("GET", "/a HTTP/1.1"), nil, malformedHead},
-		"another Host":     {post("host", "other.example"), nil, malformedHead},
-		"two lengths":      {post("content-length", "0", "content-length", "5"), nil, malformedHead},
-		"invalid length":   {post("content-length", "+0"), nil, malformedHead},
-		"length, but none": {post("content-length", "5"), nil, malformedHead},
+		"no body":            {h2test.Head("PURGE", "//a/../%2f?b=%zz"), nil, "PURGE //a/../%2f?b=%zz HTTP/1.1\r\nHost: api.example\r\n\r\n"},
+		"known length":       {post("content-length", "3"), []string{"a", "bc"}, line + "Content-Length: 3\r\n\r\nabc"},
+		"empty body":         {post("content-length", "0"), []string{""}, line + "Content-Length: 0\r\n\r\n"},
+		"unknown length":     {post(), []string{"a", "bc"}, line + "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n2\r\nbc\r\n0\r\n\r\n"},
+		"split cookies":      {post("cookie", "a=1", "cookie", "b=2"), nil, line + "Cookie: a=1; b=2\r\n\r\n"},
+		"repeated header":    {post("x-a", "1", "x-a", "2"), nil, line + "X-A: 1\r\nX-A: 2\r\n\r\n"},
+		"the same Host":      {post("host", "api.example"), nil, line + "\r\n"},
+		"100-continue":       {post("content-length", "1", "expect", "100-continue"), []string{"a"}, line + "Content-Length: 1\r\nExpect: 100-continue\r\n\r\na"},
+		"space in method":    {h2test.Head("GET /locks", "/"), nil, malformedHead},
+		"space in path":      {h2test.Head("GET", "/a HTTP/1.1"), nil, malformedHead},
+		"another Host":       {post("host", "other.example"), nil, malformedHead},
+		"two lengths":        {post("content-length", "0", "content-length", "5"), nil, malformedHead},
+		"invalid length":     {post("content-length", "+0"), nil, malformedHead},
+		"length but no body": {post("content-length", "5"), nil, malformedHead},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				got, isRefused, err := translate(t, c.fields, c.parts...)
 				if isRefused && c.want == malformedHead {
-					return // which of these x/net refuses itself depends on the version of Go
+					return // depending on the Go version, x/net refuses some of these itself
 				}
 				if got != c.want || isRefused || err != nil {
 					t.Errorf("the server read %q (error: %v, refused by x/net: %t), want %q", got, err, isRefused, c.want)
@@ -72,7 +72,7 @@ func TestRequest_Translation(t *testing.T) {
 	}
 }
 
-// The translation relies on these refusals.
+// The translation to HTTP/1.1 is safe only because x/net refuses these requests.
 func TestRequest_XNetRefusesWhatWouldChangeTheFraming(t *testing.T) {
 	for name, fields := range map[string][]string{
 		"Transfer-Encoding":     post("transfer-encoding", "chunked"),
@@ -97,7 +97,7 @@ func TestRequest_BodyWithAWrongLengthNeverLooksComplete(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			got, _, err := translate(t, post("content-length", length), parts...)
 			if _, isComplete := parse(got); isComplete || err == nil {
-				t.Errorf("for the length %s and the parts %q, the server read %q (error: %v), want a part and an error", length, parts, got, err)
+				t.Errorf("for the length %s and the parts %q, the server read %q (error: %v), want an incomplete request and an error", length, parts, got, err)
 			}
 		})
 	}
@@ -161,14 +161,14 @@ func TestReadAhead_KeepsABodyUpToOneByteOverTheLimit(t *testing.T) {
 	}
 }
 
-// parsed is what a server makes of a request.
+// parsed is a request as the server parsed it.
 type parsed struct {
 	header fasthttp.RequestHeader
 	body   string
 	rest   int // bytes after the request
 }
 
-// parse reads a request as the gateway's server does, and reports whether that is complete.
+// parse reads a request as the gateway's server does and reports whether it's complete.
 func parse(text string) (p *parsed, isComplete bool) {
 	source := strings.NewReader(text)
 	reader := bufio.NewReaderSize(source, 64<<10)
@@ -182,7 +182,7 @@ func parse(text string) (p *parsed, isComplete bool) {
 	return p, true
 }
 
-// FuzzRequest checks that the server either refuses a request, or reads exactly the one that the client has sent.
+// FuzzRequest checks that the server either refuses a request or reads exactly what the client sent.
 func FuzzRequest(f *testing.F) {
 	f.Add("POST", "/a?b", "api.example", "x-a", "1", "content-length", "4", "body", uint8(2))
 	f.Add("POST", "/", "api.example", "content-length", "1", "x-a", "", "0\r\n\r\nGET / HTTP/1.1\r\n\r\n", uint8(1))
@@ -208,7 +208,7 @@ func FuzzRequest(f *testing.F) {
 			isSameLine := string(got.header.Method()) == method && string(got.header.RequestURI()) == path
 			isSameHost := authority == "" || string(got.header.Host()) == authority
 			if !isSameLine || !isSameHost || got.body != strings.Join(parts, "") || got.rest > 0 {
-				t.Fatalf("the fields %q with the body %q became %q", fields, parts, text)
+				t.Fatalf("the fields %q with the body %q became %q, want an equivalent request", fields, parts, text)
 			}
 			wantOnlySentHeaders(t, got, fields[8:])
 		})
@@ -224,7 +224,7 @@ func wantOnlySentHeaders(t *testing.T, got *parsed, sent []string) {
 		name, value, _ := strings.Cut(strings.TrimSuffix(string(line), "\r\n"), ": ")
 		isHost := name == "Host" && strings.TrimSpace(value) == string(got.header.Host())
 		if name != "" && !isHost && !slices.Contains(allowed, strings.ToLower(name)+": "+value) {
-			t.Errorf("the headers %q became the line %q", sent, line)
+			t.Errorf("the headers %q became the line %q, which the client didn't send", sent, line)
 		}
 	}
 }

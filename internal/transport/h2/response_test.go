@@ -15,13 +15,13 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-// respond writes a response in parts of this size, closes the stream, and returns what the client has got.
+// respond writes a response size bytes at a time, closes the stream and returns what the client received.
 func respond(t *testing.T, method, text string, size int) h2test.Response {
 	s, c := connect(t)
 	id := c.Open(h2test.Head(method, "/"), true)
 	stream := <-s.streams
 	for part := range slices.Chunk([]byte(text), size) {
-		_, _ = stream.Write(part) // the client sees whether it worked
+		_, _ = stream.Write(part) // a failure shows up at the client
 	}
 	_ = stream.Close()
 
@@ -73,7 +73,7 @@ func TestResponse_Translation(t *testing.T) {
 	}
 }
 
-// The race detector notices if x/net still reads the headers when the next response changes them.
+// Under the race detector, this fails if x/net is still reading the headers when the next response modifies them.
 func TestResponse_ResetDuringAnInterimResponse(t *testing.T) {
 	s, c := connect(t)
 	for range 100 {
@@ -93,24 +93,24 @@ func TestResponse_ResetDuringAnInterimResponse(t *testing.T) {
 	}
 }
 
-// FuzzResponse checks that the client gets what the server has meant, and that no part of a response looks complete.
+// FuzzResponse checks that the client gets what the server intended, and that a truncated response never looks complete.
 func FuzzResponse(f *testing.F) {
 	f.Add(uint16(200), "text", []byte("0\r\n\r\n"), true, uint8(3), uint16(0))
 	f.Add(uint16(404), "", []byte("HTTP/1.1 200 OK\r\n\r\n"), false, uint8(200), uint16(1))
 
 	f.Fuzz(func(t *testing.T, status uint16, value string, body []byte, isChunked bool, size uint8, missing uint16) {
-		var meant fasthttp.Response
-		meant.SetStatusCode(200 + int(status)%800)
-		meant.Header.Set("X-Value", value)
-		meant.SetBody(body)
+		var intended fasthttp.Response
+		intended.SetStatusCode(200 + int(status)%800)
+		intended.Header.Set("X-Value", value)
+		intended.SetBody(body)
 		if isChunked {
-			meant.SetBodyStream(io.MultiReader(bytes.NewReader(body)), -1)
+			intended.SetBodyStream(io.MultiReader(bytes.NewReader(body)), -1)
 		}
-		text := meant.String()
+		text := intended.String()
 
 		reference, err := http.ReadResponse(bufio.NewReader(bytes.NewReader([]byte(text))), nil)
 		if err != nil {
-			return // the value can't be in a header
+			return // not a valid header value
 		}
 		wantBody, _ := io.ReadAll(reference.Body)
 
@@ -119,7 +119,7 @@ func FuzzResponse(f *testing.F) {
 			got := respond(t, http.MethodGet, sent, 1+int(size))
 			isSame := got.Status == reference.StatusCode && got.Body == string(wantBody) && got.Header.Get("X-Value") == reference.Header.Get("X-Value")
 			if got.IsComplete != (sent == text) || (got.IsComplete && !isSame) {
-				t.Errorf("the server wrote %q of %q, and the client got %+v", sent, text, got)
+				t.Errorf("the server wrote %q of %q, and the client got %+v; want the same response, complete only if fully written", sent, text, got)
 			}
 		})
 	})

@@ -18,7 +18,7 @@ const (
 	smallResponse = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
 )
 
-func TestStream_DeadlineAppliesOnlyWhileItWaits(t *testing.T) {
+func TestStream_DeadlineAppliesOnlyWhileBlocked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, c := connect(t)
 		id := c.Get("/events")
@@ -26,14 +26,14 @@ func TestStream_DeadlineAppliesOnlyWhileItWaits(t *testing.T) {
 
 		for _, part := range []string{streamHead, "1\r\na\r\n", "0\r\n\r\n"} {
 			_ = stream.SetDeadline(time.Now().Add(time.Second))
-			_, _ = io.WriteString(stream, part) // the client sees whether it worked
+			_, _ = io.WriteString(stream, part) // a failure shows up at the client
 			time.Sleep(time.Minute)
 		}
 		if got := c.Await(id); !got.IsComplete || got.Body != "a" {
 			t.Errorf("after pauses beyond the deadline, the client got %+v, want the whole response", got)
 		}
 
-		_ = stream.SetDeadline(longAgo) // x/net's own deadline would panic by now
+		_ = stream.SetDeadline(longAgo) // setting x/net's own deadline would panic at this point
 		if stream.IsBroken() {
 			t.Error("a stream with a complete response counts as broken")
 		}
@@ -65,21 +65,21 @@ func TestStream_ResetLooksLikeABrokenSocket(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, c := connect(t)
 		id := c.Get("/")
-		left := <-s.streams
+		reset := <-s.streams
 		c.Send(c.Post("/", 1), "a", true)
-		stayed := <-s.streams
+		open := <-s.streams
 
 		c.Reset(id)
 		synctest.Wait()
 		for name, check := range map[string]func(net.Conn) bool{"Broken": socket.Broken, "PeerClosed": socket.PeerClosed, "Readable": socket.Readable} {
-			if !check(left) || check(stayed) {
-				t.Errorf("%s is %t for the reset stream, and %t for the other; want true and false", name, check(left), check(stayed))
+			if !check(reset) || check(open) {
+				t.Errorf("%s is %t for the reset stream, and %t for the other; want true and false", name, check(reset), check(open))
 			}
 		}
 
-		_, err := io.WriteString(left, smallResponse)
+		_, err := io.WriteString(reset, smallResponse)
 		if failed, ok := errors.AsType[*net.OpError](err); !ok || failed.Op != "write" || failed.Timeout() {
-			t.Errorf("writing to the reset stream: %v, want the error of a socket whose peer has left", err)
+			t.Errorf("writing to the reset stream: %v, want the error of a socket whose peer disconnected", err)
 		}
 	})
 }

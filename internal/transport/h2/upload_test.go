@@ -21,7 +21,7 @@ const (
 func respondEarly(s *Stream, response string) {
 	go func() {
 		s.DropBody()
-		_, _ = io.WriteString(s, response) // the client sees whether it worked
+		_, _ = io.WriteString(s, response) // a failure shows up at the client
 		if s.MustLinger() {
 			s.Linger(lingerLimit)
 		}
@@ -30,13 +30,13 @@ func respondEarly(s *Stream, response string) {
 	synctest.Wait()
 }
 
-// soFar returns what has arrived on a stream when nothing else happens anymore.
+// soFar waits until all goroutines are blocked, then returns what has arrived on the stream.
 func soFar(c *h2test.Client, id uint32) h2test.Response {
 	synctest.Wait()
 	return c.AwaitPart(id, func(h2test.Response) bool { return true })
 }
 
-func TestUpload_GetsAnEarlyResponseAtOnceAndNoReset(t *testing.T) {
+func TestUpload_EarlyResponseArrivesImmediatelyWithoutAReset(t *testing.T) {
 	for response, status := range map[string]int{
 		refusal: 401, "HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n": 413, streamHead + "0\r\n\r\n": 200,
 	} {
@@ -91,7 +91,7 @@ func TestUpload_LingersForALimitedTime(t *testing.T) {
 		want        time.Duration
 	}{
 		"a client that pauses":          {sendsFor: 3 * time.Second, closedAfter: time.Hour, want: 3*time.Second + quietTime},
-		"a client that never ends":      {sendsFor: time.Hour, closedAfter: time.Hour, want: lingerLimit},
+		"a client that never stops":     {sendsFor: time.Hour, closedAfter: time.Hour, want: lingerLimit},
 		"an evicted stream":             {sendsFor: time.Hour, closedAfter: 2 * time.Second, want: 2 * time.Second},
 		"a client that waits for a 100": {headers: []string{"expect", "100-continue"}, closedAfter: time.Hour},
 	} {
