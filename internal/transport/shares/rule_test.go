@@ -11,12 +11,12 @@ import (
 	"github.com/project-locks/gateway/internal/transport/shares"
 )
 
-var seed = flag.Uint64("shares-seed", 1, "seed that draws the scenes of TestRule_KeepsItsPromises")
+var seed = flag.Uint64("shares-seed", 1, "random seed for the scenarios of TestRule_GuaranteesHoldUnderRandomTraffic")
 
-// subscribers takes the place of an upstream's number in the judge's counts.
+// subscribers is the group under which the checker counts subscriptions. Other groups are upstream indexes.
 const subscribers = -1
 
-// limit is the judge's own account of one limit.
+// limit is the checker's independent record of one connection limit and its usage.
 type limit struct {
 	name         string
 	size, usable int
@@ -31,7 +31,7 @@ type request struct {
 	upstream, client int
 	subscriber       netip.Addr // the client that the load balancer reports, if any
 	group            int        // its upstream, or subscribers
-	holds            []*limit   // the limits of which it has a connection
+	holds            []*limit   // the limits that it counts against
 }
 
 func (r *request) count(change int) {
@@ -41,8 +41,8 @@ func (r *request) count(change int) {
 	}
 }
 
-// scene is a gateway with drawn limits and traffic. Client 0 is a declared load balancer. Upstreams 1 and 2 hang.
-type scene struct {
+// scenario is a gateway with random limits and traffic. Client 0 is a trusted load balancer. Upstreams 1 and 2 hang.
+type scenario struct {
 	*testing.T
 	random *rand.Rand
 
@@ -54,8 +54,8 @@ type scene struct {
 	open                  []*request
 }
 
-func newScene(t *testing.T, files, upstreams int) *scene {
-	s := &scene{T: t}
+func newScenario(t *testing.T, files, upstreams int) *scenario {
+	s := &scenario{T: t}
 	for range upstreams {
 		s.upstreams = append(s.upstreams, &shares.Group{})
 	}
@@ -75,11 +75,11 @@ func newScene(t *testing.T, files, upstreams int) *scene {
 	return s
 }
 
-func (s *scene) upstreamOf(r *request) shares.Upstream {
+func (s *scenario) upstreamOf(r *request) shares.Upstream {
 	return shares.Upstream{Group: s.upstreams[r.upstream], AllGroups: s.upstreams}
 }
 
-func (s *scene) pressureOn(r *request) shares.Pressure {
+func (s *scenario) pressureOn(r *request) shares.Pressure {
 	p := shares.Pressure{Listener: s.listener.space(), Subscriber: r.subscriber}
 	if r.client != 0 {
 		p.Client = netip.MustParseAddr(fmt.Sprint("192.0.2.", r.client))
@@ -88,8 +88,8 @@ func (s *scene) pressureOn(r *request) shares.Pressure {
 	return p
 }
 
-// arrive plays a new request until it's queued or sent, and reports whether it got that far.
-func (s *scene) arrive(r *request, hasSlot bool) bool {
+// arrive simulates a new request until it's queued or sent, and reports whether it got that far.
+func (s *scenario) arrive(r *request, hasSlot bool) bool {
 	r.holds = []*limit{s.listener}
 	if r.client != 0 {
 		r.holds = append(r.holds, s.addresses[r.client])
@@ -98,25 +98,25 @@ func (s *scene) arrive(r *request, hasSlot bool) bool {
 
 	var verdict shares.Verdict
 	r.entry, verdict = s.tally.Enter(s.upstreamOf(r), r.group == subscribers, s.pressureOn(r))
-	if !s.judge(r, verdict, shares.Run, r.holds...) {
+	if !s.check(r, verdict, shares.Run, r.holds...) {
 		return false
 	}
 
 	if hasSlot {
 		return s.send(r)
 	}
-	return s.judge(r, r.entry.Queue(s.upstreamOf(r), s.pressureOn(r)), shares.Wait)
+	return s.check(r, r.entry.Queue(s.upstreamOf(r), s.pressureOn(r)), shares.Wait)
 }
 
-func (s *scene) send(r *request) bool {
+func (s *scenario) send(r *request) bool {
 	r.count(-1)
 	r.holds = append(r.holds, s.descriptors)
 	r.count(1)
-	return s.judge(r, r.entry.Send(s.upstreamOf(r)), shares.Run, s.descriptors)
+	return s.check(r, r.entry.Send(s.upstreamOf(r)), shares.Run, s.descriptors)
 }
 
-// advance plays the next event of an open request, and reports whether it stays open.
-func (s *scene) advance(r *request) bool {
+// advance simulates the next event of an open request and reports whether it stays open.
+func (s *scenario) advance(r *request) bool {
 	switch hangs := r.upstream == 1 || r.upstream == 2; {
 	case !slices.Contains(r.holds, s.descriptors):
 		return s.send(r)
@@ -129,7 +129,7 @@ func (s *scene) advance(r *request) bool {
 	r.count(-1)
 	r.group = subscribers
 	r.count(1)
-	return s.judge(r, r.entry.Subscribe(s.upstreamOf(r), s.pressureOn(r)), shares.Run, r.holds...)
+	return s.check(r, r.entry.Subscribe(s.upstreamOf(r), s.pressureOn(r)), shares.Run, r.holds...)
 }
 
 func (r *request) end() {
@@ -137,17 +137,17 @@ func (r *request) end() {
 	r.count(-1)
 }
 
-// judge checks the promises after a verdict on the limits that were asked, and reports whether the request goes on.
-func (s *scene) judge(r *request, got shares.Verdict, wanted shares.Action, asked ...*limit) bool {
+// check verifies that a verdict keeps the guarantees for the given limits, and reports whether the request proceeds.
+func (s *scenario) check(r *request, got shares.Verdict, wanted shares.Action, limits ...*limit) bool {
 	if got.Action != wanted {
-		s.judgeRejection(r, got, wanted)
+		s.checkRejection(r, got, wanted)
 		return false
 	}
 
-	for _, l := range asked {
+	for _, l := range limits {
 		isInLastEighth := len(s.upstreams) > 1 && l.used > l.usable-l.usable/8
 		if isInLastEighth && r.group == subscribers {
-			s.Fatalf("a subscription got number %d of %s, want none in the last eighth of %d", l.used, l.name, l.usable)
+			s.Fatalf("a subscription got connection %d of %s, want none in the last eighth of %d", l.used, l.name, l.usable)
 		}
 		if l.used > l.usable {
 			s.Fatalf("forwarded requests have %d of %s, want at most %d", l.used, l.name, l.usable)
@@ -159,7 +159,7 @@ func (s *scene) judge(r *request, got shares.Verdict, wanted shares.Action, aske
 	return true
 }
 
-func (s *scene) judgeRejection(r *request, got shares.Verdict, wanted shares.Action) {
+func (s *scenario) checkRejection(r *request, got shares.Verdict, wanted shares.Action) {
 	if r.group == subscribers {
 		return
 	}
@@ -177,7 +177,7 @@ func (s *scene) judgeRejection(r *request, got shares.Verdict, wanted shares.Act
 }
 
 // spare returns how many of a limit's connections would be free if every upstream used its minimum.
-func (s *scene) spare(l *limit) int {
+func (s *scenario) spare(l *limit) int {
 	spare := l.usable - l.byGroup[subscribers]
 	for upstream := range s.upstreams {
 		spare -= max(l.byGroup[upstream], l.usable/8/len(s.upstreams))
@@ -185,9 +185,9 @@ func (s *scene) spare(l *limit) int {
 	return spare
 }
 
-// fill sends up to most copies of a request, which stay open. It returns how many fit.
-func (s *scene) fill(like request, most int) int {
-	for sent := range most {
+// fill sends up to n copies of a request and leaves them open. It returns how many were admitted.
+func (s *scenario) fill(like request, n int) int {
+	for sent := range n {
 		r := like
 		fits := s.arrive(&r, true)
 		s.keepIf(&r, fits)
@@ -195,11 +195,11 @@ func (s *scene) fill(like request, most int) int {
 			return sent
 		}
 	}
-	return most
+	return n
 }
 
-// surge plays traffic that mostly has one client, one upstream and one kind, and is enough to fill the listener.
-func (s *scene) surge() {
+// surge simulates enough traffic to fill the listener. Most requests share one client, upstream and request kind.
+func (s *scenario) surge() {
 	mostly := func(values int) func() int {
 		usual := s.random.IntN(values)
 		return func() int {
@@ -224,7 +224,7 @@ func (s *scene) surge() {
 	}
 }
 
-func (s *scene) keepIf(r *request, staysOpen bool) {
+func (s *scenario) keepIf(r *request, staysOpen bool) {
 	if staysOpen {
 		s.open = append(s.open, r)
 	} else {
@@ -232,7 +232,7 @@ func (s *scene) keepIf(r *request, staysOpen bool) {
 	}
 }
 
-func TestRule_KeepsItsPromises(t *testing.T) {
+func TestRule_GuaranteesHoldUnderRandomTraffic(t *testing.T) {
 	for i := range uint64(64) {
 		random := rand.New(rand.NewPCG(*seed, i))
 		files := []int{1024, 1024 + random.IntN(4096)}[i%2]
@@ -242,7 +242,7 @@ func TestRule_KeepsItsPromises(t *testing.T) {
 		upstreams := 1 + random.IntN(8)
 
 		t.Run(fmt.Sprintf("%d files and %d upstreams", files, upstreams), func(t *testing.T) {
-			s := newScene(t, files, upstreams)
+			s := newScenario(t, files, upstreams)
 			s.random = random
 			for range 6 {
 				s.surge()
@@ -251,7 +251,7 @@ func TestRule_KeepsItsPromises(t *testing.T) {
 	}
 }
 
-func TestRule_LimitsOfTheManual(t *testing.T) {
+func TestRule_LimitsMatchTheManual(t *testing.T) {
 	for _, c := range []struct{ files, client, subscriptions, all int }{
 		{files: 1024, client: 0, subscriptions: 264, all: 352},
 		{files: 1024, client: 1, subscriptions: 264, all: 352},
@@ -261,7 +261,7 @@ func TestRule_LimitsOfTheManual(t *testing.T) {
 		{files: 65536, client: 1, subscriptions: 8640, all: 11520},
 	} {
 		t.Run(fmt.Sprintf("%d files, client %d", c.files, c.client), func(t *testing.T) {
-			s := newScene(t, c.files, 1)
+			s := newScenario(t, c.files, 1)
 			subscriptions := s.fill(request{client: c.client, group: subscribers}, c.files)
 			all := subscriptions + s.fill(request{client: c.client}, c.files)
 			if subscriptions != c.subscriptions || all != c.all {
@@ -271,7 +271,7 @@ func TestRule_LimitsOfTheManual(t *testing.T) {
 	}
 }
 
-func TestRule_HungUpstreamsLeaveSpaceBeyondAMinimum(t *testing.T) {
+func TestRule_HealthyUpstreamCanExceedItsMinimumWhileOthersHang(t *testing.T) {
 	const files = 1024
 	for _, c := range []struct {
 		name                                    string
@@ -285,7 +285,7 @@ func TestRule_HungUpstreamsLeaveSpaceBeyondAMinimum(t *testing.T) {
 		{name: "one of eight hangs", upstreams: 8, hung: 1, streams: 45, subscriptions: 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := newScene(t, files, c.upstreams)
+			s := newScenario(t, files, c.upstreams)
 			s.fill(request{group: subscribers}, c.subscriptions)
 			s.fill(request{}, c.streams)
 			for i := range files {
@@ -302,7 +302,7 @@ func TestRule_HungUpstreamsLeaveSpaceBeyondAMinimum(t *testing.T) {
 
 func TestRule_ClientsBehindAProxyShareTheSubscriptions(t *testing.T) {
 	const files = 4096 // for 1,272 subscriptions
-	s := newScene(t, files, 1)
+	s := newScenario(t, files, 1)
 	for i, want := range []int{954, 239, 60} {
 		client := netip.MustParseAddr(fmt.Sprint("198.51.100.", i))
 		if got := s.fill(request{group: subscribers, subscriber: client}, files); got != want {
@@ -311,7 +311,7 @@ func TestRule_ClientsBehindAProxyShareTheSubscriptions(t *testing.T) {
 	}
 }
 
-func TestTally_RequestCountsAtItsCurrentUpstream(t *testing.T) {
+func TestTally_RequestCountsAgainstItsCurrentUpstream(t *testing.T) {
 	tally := shares.NewTally(16)
 	both := []*shares.Group{{}, {}}
 	old := shares.Upstream{Group: both[0], AllGroups: both}
@@ -319,7 +319,7 @@ func TestTally_RequestCountsAtItsCurrentUpstream(t *testing.T) {
 	moved, _ := tally.Enter(old, false, shares.Pressure{})
 	moved.Send(current)
 
-	scarce := shares.Pressure{Listener: shares.Space{Size: 32, Used: 30}} // each has a minimum of one
+	scarce := shares.Pressure{Listener: shares.Space{Size: 32, Used: 30}} // each upstream is guaranteed one connection
 	_, atOld := tally.Enter(old, false, scarce)
 	_, atCurrent := tally.Enter(current, false, scarce)
 	if atOld.Action != shares.Run || atCurrent.Reason != shares.KeptForUpstreams {
