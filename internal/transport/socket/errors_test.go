@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestIsError_KnowsTheSystemsCodes(t *testing.T) {
+func TestIsError_RecognizesPlatformErrorCodes(t *testing.T) {
 	c, peer := connectTCP(t)
 	_, refused := new(net.Dialer).DialContext(t.Context(), "tcp", peer.LocalAddr().String()) // the port is taken, but not listening
 

@@ -17,7 +17,7 @@ func connectTCP(t *testing.T) (c net.Conn, peer *net.TCPConn) {
 		t.Fatal(err)
 	}
 	defer l.Close()                                   //nolint:errcheck // only the connection is needed
-	dialed, err := net.Dial("tcp", l.Addr().String()) //nolint:noctx // connects at once
+	dialed, err := net.Dial("tcp", l.Addr().String()) //nolint:noctx // connects immediately
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,12 +25,12 @@ func connectTCP(t *testing.T) (c net.Conn, peer *net.TCPConn) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, peer = New(accepted), dialed.(*net.TCPConn) //nolint:errcheck // it is
+	c, peer = New(accepted), dialed.(*net.TCPConn) //nolint:errcheck // always a *net.TCPConn
 	t.Cleanup(func() { _, _ = c.Close(), peer.Close() })
 	return c, peer
 }
 
-func TestPeek_TellsTheStatesApart(t *testing.T) {
+func TestPeek_DistinguishesConnectionStates(t *testing.T) {
 	for name, test := range map[string]struct {
 		act  func(c, peer net.Conn)
 		want state
@@ -38,7 +38,7 @@ func TestPeek_TellsTheStatesApart(t *testing.T) {
 		"nothing":              {func(_, _ net.Conn) {}, silent},
 		"data":                 {func(_, peer net.Conn) { _, _ = io.WriteString(peer, "x") }, hasData},
 		"closed":               {func(_, peer net.Conn) { _ = peer.Close() }, peerClosed},
-		"half closed":          {func(_, peer net.Conn) { _ = peer.(*net.TCPConn).CloseWrite() }, peerClosed}, //nolint:errcheck // it is one
+		"half closed":          {func(_, peer net.Conn) { _ = peer.(*net.TCPConn).CloseWrite() }, peerClosed}, //nolint:errcheck // always a *net.TCPConn
 		"closed, then written": {func(c, peer net.Conn) { _ = peer.Close(); _, _ = io.WriteString(c, "x") }, broken},
 		"reset":                {func(_, peer net.Conn) { _ = ResetOnClose(peer).Close() }, broken},
 		"closed here":          {func(c, _ net.Conn) { _ = c.Close() }, broken},
@@ -46,9 +46,10 @@ func TestPeek_TellsTheStatesApart(t *testing.T) {
 		c, peer := connectTCP(t)
 		test.act(c, peer)
 		testkit.Eventually(t, name, func() bool { return peek(c) == test.want })
-		s := peek(c) // looking changes nothing
+		s := peek(c) // peeking must not change the state
 		if s != test.want || Readable(c) != (s >= hasData) || PeerClosed(c) != (s >= peerClosed) || Broken(c) != (s == broken) {
-			t.Errorf("%s: state %d, but readable: %t, closed: %t, broken: %t", name, s, Readable(c), PeerClosed(c), Broken(c))
+			t.Errorf("%s: got state %d (readable: %t, closed: %t, broken: %t), want state %d and matching flags",
+				name, s, Readable(c), PeerClosed(c), Broken(c), test.want)
 		}
 
 		open, _ := connectTCP(t)
