@@ -14,14 +14,14 @@ func withPools(t *testing.T, count int, test func(t *testing.T, pools []*network
 		var pools []*network
 		for range count {
 			n := &network{Pool: shared.NewPool(URL{Scheme: "http", Host: "api"}), t: t, addresses: "10.0.0.1"}
-			n.lookUp, n.Dial = n.answer, n.accept
+			n.lookUp, n.Dial = n.resolve, n.accept
 			pools = append(pools, n)
 		}
 		test(t, pools)
 	})
 }
 
-// connectAll opens connections until the pool gets no further descriptor, and checks their number.
+// connectAll opens connections until the pool runs out of descriptors, and checks how many it opened.
 func (n *network) connectAll(what string, want int) (all []*Conn) {
 	n.t.Helper()
 	for len(all) <= want {
@@ -41,19 +41,19 @@ func (n *network) connectAll(what string, want int) (all []*Conn) {
 	return all
 }
 
-func TestDescriptors_AreFreeAgainWhenAConnectionEnds(t *testing.T) {
+func TestDescriptors_AreFreedWhenAConnectionCloses(t *testing.T) {
 	withPools(t, 1, func(t *testing.T, pools []*network) {
 		n := pools[0]
 		n.refusing = "1"
 		if _, err := n.Connect(t.Context()); err == nil {
-			t.Fatal("connected to an instance that refuses")
+			t.Fatal("connecting to an instance that refuses connections succeeded, want an error")
 		}
 
 		n.refusing = ""
 		all := n.connectAll("the only upstream", 16)
 		all[0].Abort() // as when its request is cancelled
 		n.Release(all[0], false)
-		n.connectAll("after one was closed twice, it", 1)
+		n.connectAll("after one connection was closed twice, the upstream", 1)
 	})
 }
 
@@ -66,7 +66,7 @@ func TestDescriptors_IdleConnectionsAreClosedForNewOnes(t *testing.T) {
 
 		for range 14 {
 			if _, err := pools[1].Connect(t.Context()); err != nil {
-				t.Fatalf("next to idle connections, the second upstream got %v, want a connection", err)
+				t.Fatalf("while the first upstream had idle connections, the second upstream got %v, want a connection", err)
 			}
 		}
 

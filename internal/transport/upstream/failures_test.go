@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// serve sends requests one after another, which fail at the given instances. It returns who served them.
+// serve sends sequential requests and returns the instances that served them. Requests to the failing instances fail.
 func (n *network) serve(requests int, failing string) (served string) {
 	for range requests {
 		c := n.get()
@@ -33,27 +33,27 @@ func (n *network) wantStates(want string) {
 	}
 }
 
-func TestPool_PassesOverAFailingInstanceUntilItRecovers(t *testing.T) {
+func TestPool_SkipsAFailingInstanceUntilItRecovers(t *testing.T) {
 	simulate(t, "127.0.0.1 127.0.0.2 127.0.0.3", func(t *testing.T, n *network) {
 		n.wantStates("[unused]")
 		if got := n.serve(14, "2"); got != "12312312313131" {
-			t.Errorf("at first: %s", got)
+			t.Errorf("at first: served by %s, want instance 2 skipped after four failures", got)
 		}
 		n.wantStates("[up failing up]")
 		busy := []*Conn{n.get(), n.get(), n.get(), n.get()}
 		if got := n.serve(4, "2"); strings.Contains(got, "2") {
-			t.Errorf("while the others are busy: %s", got)
+			t.Errorf("while the others are busy: served by %s, want no requests to instance 2", got)
 		}
 		time.Sleep(probePause)
 		if got := n.serve(6, "2"); strings.Count(got, "2") != 1 {
-			t.Errorf("after a pause: %s", got)
+			t.Errorf("after a pause: served by %s, want one probe to instance 2", got)
 		}
 		for _, c := range busy {
 			n.Release(c, true)
 		}
 		time.Sleep(probePause)
 		if got := n.serve(9, ""); strings.Count(got, "2") != 3 {
-			t.Errorf("when it has recovered: %s", got)
+			t.Errorf("after recovery: served by %s, want three requests to instance 2", got)
 		}
 		n.wantStates("[up up up]")
 	})
@@ -77,12 +77,12 @@ func TestPool_KeepsInstancesAfterRequestsThatFailEverywhere(t *testing.T) {
 			}
 		}
 		if got := n.serve(9, ""); strings.Count(got, "1") != 3 || strings.Count(got, "2") != 3 {
-			t.Errorf("served by %s", got)
+			t.Errorf("after failures at every instance: served by %s, want three requests each to instances 1 and 2", got)
 		}
 	})
 }
 
-// drop sends a request whose connection is closed without a response. It reports whether the instance is then skipped.
+// drop simulates an instance that closes c without responding. It reports whether the instance is then skipped.
 func (n *network) drop(c *Conn) bool {
 	skipped := n.Avoid(c)
 	n.Release(c, false)
@@ -100,28 +100,28 @@ func TestPool_SkipsAnInstanceThatClosesNewConnections(t *testing.T) {
 			t.Error("the last usable instance is skipped")
 		}
 		if got := n.serve(4, ""); got != "2222" {
-			t.Errorf("during the pause: %s", got)
+			t.Errorf("during the pause: served by %s, want 2222", got)
 		}
 
 		time.Sleep(skipAfterRefusal)
 		if got := n.serve(4, ""); got != "1212" {
-			t.Errorf("after the pause: %s", got)
+			t.Errorf("after the pause: served by %s, want 1212", got)
 		}
 	})
 }
 
-// Otherwise a client that knows a request which makes the service close its connection could take instances out.
+// Otherwise, a client could take instances out of rotation by sending a request that makes them close the connection.
 func TestPool_KeepsAnInstanceThatClosesAConnectionButServesOthers(t *testing.T) {
 	simulate(t, "127.0.0.1 127.0.0.2", func(t *testing.T, n *network) {
 		n.serve(2, "")
 		fresh, err := n.Connect(t.Context())
 		if err != nil || n.drop(fresh) {
-			t.Errorf("skipped right after a success; error: %v", err)
+			t.Errorf("closing a connection right after a success: want the instance kept, but it was skipped or Connect failed (error: %v)", err)
 		}
 
 		time.Sleep(assumeUpFor)
 		if n.drop(n.Idle()) {
-			t.Error("skipped for closing a kept connection")
+			t.Error("the instance was skipped for closing a reused connection, want it kept")
 		}
 	})
 }

@@ -2,7 +2,7 @@ package upstream
 
 import "testing"
 
-// serveOne lets one request succeed.
+// serveOne simulates one successful request.
 func (n *network) serveOne() {
 	c := n.get()
 	c.Outcome = Succeeded
@@ -27,7 +27,7 @@ func TestStatus_AddressThatHasNeverWorked(t *testing.T) {
 	}
 }
 
-func TestStatus_FailingAddressNextToAnotherFamily(t *testing.T) {
+func TestStatus_FailingAddressIsUnreachableDespiteIPv4Fallback(t *testing.T) {
 	for name, fail := range map[string]func(*network){
 		"it has worked before": func(n *network) {
 			n.serveOne()
