@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestAt_EndsOnTime(t *testing.T) {
+func TestAt_ExpiresOnTime(t *testing.T) {
 	for name, derive := range map[string]func(context.Context) (context.Context, context.CancelFunc){
 		"itself":        func(ctx context.Context) (context.Context, context.CancelFunc) { return ctx, func() {} },
 		"a derived one": context.WithCancel,
@@ -34,7 +34,7 @@ func TestAt_EndsOnTime(t *testing.T) {
 	}
 }
 
-func TestAt_NeedsNoTimerUntilItEnds(t *testing.T) {
+func TestAt_StartsNoTimerBeforeItsDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx := &fixedContext{end: time.Now().Add(time.Second)}
 		_, _ = ctx.Deadline()
@@ -50,7 +50,7 @@ func TestAt_NeedsNoTimerUntilItEnds(t *testing.T) {
 	})
 }
 
-func TestOutlasts_OnlyIfNothingCanEndItEarlier(t *testing.T) {
+func TestOutlasts_IsTrueOnlyIfTheContextCannotEndSooner(t *testing.T) {
 	inAnHour := At(time.Now().Add(time.Hour))
 	derived, cancel := context.WithCancel(inAnHour)
 	defer cancel()
