@@ -64,7 +64,7 @@ type simulation struct {
 	db       *table
 	gateways []*gateway
 	model    model
-	secrets  []string // every key issued so far
+	secrets  []string // every key that Issue has returned so far
 	steps    []string
 
 	cutOff      map[*gateway]model // last state seen by each gateway that lost the database

@@ -209,7 +209,7 @@ func TestHTTP2_TrustedProxyGetsMoreStreams(t *testing.T) {
 	}
 }
 
-func TestHTTP2_IsLimitedTo64ConnectionsPerAddress(t *testing.T) {
+func TestHTTP2_IsLimitedTo64ConnectionsPerUntrustedAddress(t *testing.T) {
 	secure := startHTTP2(t, 1000, withTLS(t))
 	plain := startHTTP2(t, 1000, proxied)
 	balanced := startHTTP2(t, 1000, trusted)

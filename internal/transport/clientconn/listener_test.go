@@ -208,7 +208,7 @@ func TestLimit_ClientWithManyConnectionsLosesThemFirst(t *testing.T) {
 		first := acceptAll(t, l, 1)[0]
 		acceptAll(t, l, 13) // with a few more, the first connection would be evicted too
 		if !isOpen(first) {
-			t.Error("the listener closed a client's only connection, want it to evict the greedy client's first")
+			t.Error("the listener closed a client's only connection, want the greedy client's connections evicted first")
 		}
 	})
 }

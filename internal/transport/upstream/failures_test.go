@@ -77,7 +77,7 @@ func TestPool_KeepsInstancesAfterRequestsThatFailEverywhere(t *testing.T) {
 			}
 		}
 		if got := n.serve(9, ""); strings.Count(got, "1") != 3 || strings.Count(got, "2") != 3 {
-			t.Errorf("after failures at every instance: served by %s, want three requests each to instances 1 and 2", got)
+			t.Errorf("after failures at every reachable instance: served by %s, want three requests each to instances 1 and 2", got)
 		}
 	})
 }
@@ -116,7 +116,7 @@ func TestPool_KeepsAnInstanceThatClosesAConnectionButServesOthers(t *testing.T) 
 		n.serve(2, "")
 		fresh, err := n.Connect(t.Context())
 		if err != nil || n.drop(fresh) {
-			t.Errorf("closing a connection right after a success: want the instance kept, but it was skipped or Connect failed (error: %v)", err)
+			t.Errorf("connection closed right after a success: the instance was skipped or Connect failed (error: %v), want neither", err)
 		}
 
 		time.Sleep(assumeUpFor)

@@ -27,7 +27,7 @@ func TestStatus_AddressThatHasNeverWorked(t *testing.T) {
 	}
 }
 
-func TestStatus_FailingAddressIsUnreachableDespiteIPv4Fallback(t *testing.T) {
+func TestStatus_FailingAddressOfADualStackHostIsUnreachable(t *testing.T) {
 	for name, fail := range map[string]func(*network){
 		"it has worked before": func(n *network) {
 			n.serveOne()

@@ -34,7 +34,7 @@ func TestAt_ExpiresOnTime(t *testing.T) {
 	}
 }
 
-func TestAt_StartsNoTimerBeforeItsDeadline(t *testing.T) {
+func TestAt_PollingBeforeTheDeadlineStartsNoTimer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx := &fixedContext{end: time.Now().Add(time.Second)}
 		_, _ = ctx.Deadline()
