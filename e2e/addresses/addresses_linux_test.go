@@ -41,7 +41,8 @@ func TestDeadAddress_KeySetIsFetched(t *testing.T) {
 	}
 }
 
-// serve responds with the body at the live address, and drops packets at the dead one. It returns the URL of both.
+// serve starts a server that responds with body at the live address, and drops packets at the dead one. It returns a URL
+// whose host name resolves to both.
 func serve(t *testing.T, body string) string {
 	t.Helper()
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -59,7 +60,7 @@ func serve(t *testing.T, body string) string {
 	return fmt.Sprintf("https://%s:%d", server.Certificate().DNSNames[0], port)
 }
 
-// dropPackets listens at the address, and fills the backlog.
+// dropPackets listens at the address and fills the backlog, so that the kernel drops further connection attempts.
 func dropPackets(t *testing.T, address syscall.Sockaddr) {
 	t.Helper()
 	newSocket := func() int {
@@ -75,7 +76,7 @@ func dropPackets(t *testing.T, address syscall.Sockaddr) {
 	must(t, syscall.Connect(newSocket(), address))
 }
 
-// serveDNS responds to one query, in the format for TCP. Every name has the dead address, and then the live one.
+// serveDNS responds to one query in the TCP wire format. Every name resolves to the dead address, then the live one.
 func serveDNS(conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	query := make([]byte, 512)
