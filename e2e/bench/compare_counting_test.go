@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// TestCompareCounting prints what a quota and an audit of every request cost.
+// TestCompareCounting prints the cost of enforcing a quota and auditing every request.
 func TestCompareCounting(t *testing.T) {
 	if !*compare {
 		t.Skip("takes over a minute; run it with make compare")
@@ -27,7 +27,7 @@ func TestCompareCounting(t *testing.T) {
 	t.Run("latency", compareCountingLatency)
 }
 
-// countingBench starts gateways that forward to one upstream, each with a Redis of its own.
+// countingBench starts gateways that forward to one upstream. Each gateway has its own Redis.
 type countingBench struct {
 	t        *testing.T
 	upstream server
@@ -48,7 +48,7 @@ func newCountingBench(t *testing.T) countingBench {
 	return b
 }
 
-// start starts a gateway. Each round trip to its Redis takes longer by delay.
+// start starts a gateway, and adds delay to each round trip to its Redis.
 func (b countingBench) start(path string, delay time.Duration, given harness.Settings) server {
 	redis := harness.StartRedis(b.t)
 	given["GATEWAY_STORE"] = redis.URL()
@@ -71,8 +71,8 @@ func eachBinary(do func(name, path string)) {
 	}
 }
 
-// compareCountingLatency prints how much later a request with a quota gets its response, if the store is 1 ms away.
-// Both gateways of a row audit every request. The one without a quota is the base of the ratios.
+// compareCountingLatency prints how much latency a quota adds when the store is 1 ms away. Both gateways in a row audit
+// every request. The one without a quota is the baseline for the ratios.
 func compareCountingLatency(t *testing.T) {
 	b := newCountingBench(t)
 	printRow("median latency, 1 ms to the store", "with a quota", "without")
@@ -85,8 +85,8 @@ func compareCountingLatency(t *testing.T) {
 	})
 }
 
-// compareCountingCPU prints what a quota and an audit of every request add to forwarding a request with a
-// credential. The base of the ratios is what haproxy needs for all that work.
+// compareCountingCPU prints how much CPU time a quota and auditing add to forwarding an authenticated request. The
+// baseline for the ratios is haproxy doing all of the same work.
 func compareCountingCPU(t *testing.T) {
 	b := newCountingBench(t)
 	var names []string

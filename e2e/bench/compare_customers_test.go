@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	usageInterval = 5 * time.Second // time between two writes of a gateway's usage
-	noBlocks      = 1000            // a limit per minute that is too low for blocks
+	usageInterval = 5 * time.Second // how often a gateway writes its usage
+	noBlocks      = 1000            // a per-minute limit too low for requests to be counted in blocks
 )
 
-// TestCompareCustomers prints what it costs when the requests come from many quiet projects, which use no blocks.
+// TestCompareCustomers prints the cost of requests spread over many low-traffic projects, which aren't counted in blocks.
 func TestCompareCustomers(t *testing.T) {
 	if !*compare {
 		t.Skip("takes minutes; run it with make compare")
@@ -30,8 +30,8 @@ func TestCompareCustomers(t *testing.T) {
 	t.Run("latency", compareCustomersLatency)
 }
 
-// TestCompareUsualPlan prints what a request costs with the limits of a usual plan. They're too low for blocks, so each request
-// waits for Redis. The base of the ratios is haproxy, which counts one limit in its own memory.
+// TestCompareUsualPlan prints the cost of a request under a typical plan. The limits are too low for counting in blocks,
+// so each request waits for Redis. The baseline is haproxy, which tracks one limit in its own memory.
 func TestCompareUsualPlan(t *testing.T) {
 	if !*compare {
 		t.Skip("takes half a minute; run it with make compare")
@@ -73,7 +73,7 @@ func useEachKey(t *testing.T, s server, keys []string) {
 	}
 }
 
-// newKeys returns a key for each of some new projects, as values of the header Authorization.
+// newKeys returns a key for each of the given number of new projects, formatted as an Authorization header value.
 func (b countingBench) newKeys(projects int) (keys []string) {
 	issuer := harness.New(b.t, b.shared)
 	for range projects {
@@ -82,7 +82,7 @@ func (b countingBench) newKeys(projects int) (keys []string) {
 	return keys
 }
 
-// startForCustomers starts a gateway that has seen each key. Like a plan, its policy has limits per minute and per month.
+// startForCustomers starts a gateway and uses each key once. Like a plan, its policy has per-minute and monthly limits.
 func (b countingBench) startForCustomers(path string, keys []string, perMinute int) server {
 	policy := fmt.Sprintf("default: {requests_per_minute: %d, requests_per_month: 1000000000, locks_per_minute: 1000000}", perMinute)
 	s := b.start(path, 0, harness.Settings{"GATEWAY_POLICY_FILE": harness.WriteFile(b.t, "policy.yaml", policy)})
@@ -132,8 +132,8 @@ func compareCustomersSteadyCPU(t *testing.T) {
 	printRow("the same, 10,000 at 1,000 requests a second", inRounds("%.1f µs", func() []float64 { return steadyCosts(t, servers, keys) })...)
 }
 
-// steadyCosts returns the CPU time of each server and its Redis, in microseconds per request. The servers get their
-// requests at the same time, for as long as it takes to write usage once.
+// steadyCosts returns the CPU time of each server and its Redis, in microseconds per request. All servers are under load
+// concurrently, for one usageInterval.
 func steadyCosts(t *testing.T, servers []server, keys []string) []float64 {
 	const perSecond = 1000
 	costs := make([]float64, len(servers))
@@ -142,7 +142,7 @@ func steadyCosts(t *testing.T, servers []server, keys []string) []float64 {
 		c := newLoadClient(t, s)
 		before := s.cpuTime(t) + s.storeTime(t)
 		loads.Go(func() {
-			c.slowestHundredth(t, perSecond, func() harness.Request { return anyCustomer(keys) })
+			c.p99Latency(t, perSecond, func() harness.Request { return anyCustomer(keys) })
 			used := s.cpuTime(t) + s.storeTime(t) - before
 			costs[i] = float64(used.Microseconds()) / usageInterval.Seconds() / perSecond
 		})
@@ -155,8 +155,8 @@ func anyCustomer(keys []string) harness.Request {
 	return harness.Get("/").With(harness.AuthorizationHeader, keys[rand.IntN(len(keys))])
 }
 
-// compareCustomersLatency prints the 99th percentile of forwarded requests and of renewals. Only one gateway gets
-// requests at a time, for as long as it takes to write usage once.
+// compareCustomersLatency prints the p99 latency of forwarded requests and of renewals. One gateway is under load at a
+// time, for one usageInterval.
 func compareCustomersLatency(t *testing.T) {
 	printRow("99th percentile at 1,000 requests a second", "10,000 projects", "one project")
 	eachBinary(func(name, path string) {
@@ -204,13 +204,13 @@ func (b countingBench) newCustomersLoad(path string, projects int) customersLoad
 	return l
 }
 
-// measure returns the 99th percentiles in milliseconds.
+// measure returns the p99 latencies in milliseconds.
 func (l customersLoad) measure(t *testing.T) (forwarded, renewed float64) {
 	var renewing sync.WaitGroup
 	renewing.Go(func() {
-		renewed = l.client.slowestHundredth(t, 100, func() harness.Request { return l.renewal })
+		renewed = l.client.p99Latency(t, 100, func() harness.Request { return l.renewal })
 	})
-	forwarded = l.client.slowestHundredth(t, 1000, func() harness.Request { return anyCustomer(l.keys) })
+	forwarded = l.client.p99Latency(t, 1000, func() harness.Request { return anyCustomer(l.keys) })
 	renewing.Wait()
 	return forwarded, renewed
 }

@@ -21,26 +21,26 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 
-// compareRecentFailures prints what one read for the sentence about recent failures costs, in a history that has more than
-// the read's limits allow.
+// compareRecentFailures prints the cost of one read for the console's summary of recent failures. The history holds more
+// events than a read's limits allow it to scan.
 func compareRecentFailures(t *testing.T) {
 	printRow("recent failures, at 4,400 events a second", "median time", "gateway's CPU", "store's CPU")
-	for _, percent := range []int{1, 50} { // the first reaches the limit on events, and the second the one on failures
+	for _, percent := range []int{1, 50} { // 1% hits the limit on events, and 50% hits the limit on failures
 		t.Run(fmt.Sprint("redis-", percent), func(t *testing.T) {
 			redis := harness.StartRedis(t)
-			inventFailures(t, redisstore.Config{URL: redis.URL()}, percent)
+			writeFailures(t, redisstore.Config{URL: redis.URL()}, percent)
 			measureRecentFailures(t, fmt.Sprintf("Redis, %d %% fail", percent), redis.URL(), pidOf(t, redis))
 		})
 		t.Run(fmt.Sprint("postgres-", percent), func(t *testing.T) {
 			postgres := pgtest.Start(t)
-			inventFailures(t, pgstore.Config{URL: postgres.URL()}, percent)
+			writeFailures(t, pgstore.Config{URL: postgres.URL()}, percent)
 			measureRecentFailures(t, fmt.Sprintf("PostgreSQL, %d %% fail", percent), postgres.URL(), postgres.PID())
 		})
 	}
 }
 
-// inventFailures writes the events of the last half minute.
-func inventFailures(t *testing.T, keeper audit.Keeper, percent int) {
+// writeFailures writes synthetic events for the last 30 seconds, and marks the given percentage as failures.
+func writeFailures(t *testing.T, keeper audit.Keeper, percent int) {
 	const seconds, rate = 30, 4400
 	history := historytest.Open(t, keeper, audit.Retention{Size: 1 << 30})
 	random := rand.New(rand.NewPCG(1, 2))
@@ -51,7 +51,7 @@ func inventFailures(t *testing.T, keeper audit.Keeper, percent int) {
 		batch := make([]*audit.Entry, rate)
 		for i := range batch {
 			e := fixture.InventRequest(random, fixture.MadeUpEndpoints[random.IntN(len(fixture.MadeUpEndpoints))], project, false)
-			e.Time = began.Add(time.Duration(second*rate+i)*time.Second/rate - e.End().Sub(e.Time)) // a gateway writes in the order of responses
+			e.Time = began.Add(time.Duration(second*rate+i)*time.Second/rate - e.End().Sub(e.Time)) // a gateway writes events in response order
 			if random.IntN(100) < percent {
 				e.Status = http.StatusInternalServerError
 			}
@@ -65,10 +65,10 @@ func inventFailures(t *testing.T, keeper audit.Keeper, percent int) {
 	}
 }
 
-// measureRecentFailures starts a gateway for each read, because a gateway keeps the sentence.
+// measureRecentFailures starts a new gateway for each read, because a gateway caches the summary.
 func measureRecentFailures(t *testing.T, name, store string, storePID int) {
 	var took, inGateway, inStore []float64
-	var sentence string
+	var summary string
 	for round := range rounds {
 		t.Run(strconv.Itoa(round), func(t *testing.T) {
 			g := harness.Start(t, harness.Settings{
@@ -80,8 +80,8 @@ func measureRecentFailures(t *testing.T, name, store string, storePID int) {
 			gatewayBefore := cpuMillis(t, g.Process.PID)
 			storeBefore := cpuMillis(t, storePID)
 			began := time.Now()
-			if _, sentence = g.AdminGet("/failures"); !strings.Contains(sentence, "requests failed") {
-				t.Fatalf("/failures has %s, want a number of failures", sentence)
+			if _, summary = g.AdminGet("/failures"); !strings.Contains(summary, "requests failed") {
+				t.Fatalf("GET /failures: got %s, want a failure count", summary)
 			}
 
 			took = append(took, 1000*time.Since(began).Seconds())
@@ -90,7 +90,7 @@ func measureRecentFailures(t *testing.T, name, store string, storePID int) {
 		})
 	}
 
-	t.Log(sentence)
+	t.Log(summary)
 	ms := func(values []float64) string { return fmt.Sprintf("%.0f ms", median(values)) }
 	printRow(name, ms(took), ms(inGateway), ms(inStore))
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
 )
 
-// TestCompareGrowth prints what a gateway costs with 100,000 customers, and with 1,000. It measures requests for two minutes,
-// because some background work runs only once a minute.
+// TestCompareGrowth compares a gateway's costs with 100,000 customers and with 1,000. It measures for two minutes, because
+// some background work runs only once a minute.
 func TestCompareGrowth(t *testing.T) {
 	if !*compare {
 		t.Skip("takes minutes; run it with make compare")
@@ -60,7 +60,7 @@ func TestCompareGrowth(t *testing.T) {
 	traffic := idleTraffic(t, loads)
 	printPairs("an idle gateway's traffic to Redis", "%.1f KB/s", func(i int) float64 { return traffic[i] / 1000 })
 
-	// This comes last, because the counts of so many callers take minutes to expire.
+	// This comes last, because the counters for so many callers take minutes to expire.
 	for i := range names {
 		many := &loads[2*i]
 		many.useKeys(t, keys)
@@ -69,7 +69,7 @@ func TestCompareGrowth(t *testing.T) {
 	printCosts("all call")
 }
 
-// newCustomersWithUsage returns a key for each of some new projects, and the usage of one request.
+// newCustomersWithUsage returns a key and a one-request usage entry for each of the given number of new projects.
 func (b countingBench) newCustomersWithUsage(projects int) (keys []string, used []meter.Entry) {
 	issuer := harness.New(b.t, b.shared)
 	for range projects {
@@ -128,7 +128,7 @@ func idleTraffic(t *testing.T, loads []steadyLoad) (perSecond []float64) {
 		return sum
 	}
 
-	time.Sleep(70 * time.Second) // until the last usage is confirmed, and the list of keys is trimmed
+	time.Sleep(70 * time.Second) // wait for the last usage to be confirmed and the key list to be trimmed
 	var before []float64
 	for _, l := range loads {
 		before = append(before, bytesSoFar(l))
@@ -141,8 +141,8 @@ func idleTraffic(t *testing.T, loads []steadyLoad) (perSecond []float64) {
 	return perSecond
 }
 
-// TestComparePauses prints what a request costs if its customer then pauses for so long that the settlement needs a call of
-// its own. Customers take turns, so each of 10,000 pauses for ten seconds.
+// TestComparePauses prints the cost of a request whose customer then stays idle for so long that the settlement needs its
+// own Redis call. Customers send round-robin, so each of the 10,000 is idle for ten seconds.
 func TestComparePauses(t *testing.T) {
 	if !*compare {
 		t.Skip("takes minutes; run it with make compare")
@@ -166,7 +166,7 @@ func TestComparePauses(t *testing.T) {
 	}
 }
 
-// steadyLoad is a gateway with the usual plan, which has seen all keys of its customers.
+// steadyLoad is a gateway with a typical plan, warmed up with one request for each customer's key.
 type steadyLoad struct {
 	server  server
 	client  loadClient
@@ -203,8 +203,8 @@ func (l steadyLoad) spent(t *testing.T) cpuCost {
 	return cpuCost{sumOverThreads(t, l.server.pid, "schedstat", "") / 1000, sumOverThreads(t, l.server.storePID, "schedstat", "") / 1000}
 }
 
-// measureSteadily returns the cost of a request at each gateway. They get their requests in turn, so they share the
-// machine's noise.
+// measureSteadily returns the cost of a request at each gateway. Requests go to the gateways round-robin, so noise on the
+// machine affects them equally.
 func measureSteadily(t *testing.T, loads []steadyLoad, perSecond int, length time.Duration) (costs []cpuCost) {
 	order := rand.Perm(len(loads))
 	send := func(i int) {
@@ -213,7 +213,7 @@ func measureSteadily(t *testing.T, loads []steadyLoad, perSecond int, length tim
 			t.Error(err)
 		}
 	}
-	steadily(perSecond*len(loads), time.Minute, send) // until the usage and the callers of the first requests are written
+	steadily(perSecond*len(loads), time.Minute, send) // warm up until the first requests' usage and callers are stored
 
 	var before []cpuCost
 	for _, l := range loads {

@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/relay"
 )
 
-// TestCompareHTTP2 prints what HTTP/2 costs, and how fast it uploads.
+// TestCompareHTTP2 prints the CPU cost and the upload throughput of HTTP/2.
 func TestCompareHTTP2(t *testing.T) {
 	if !*compare {
 		t.Skip("only measures; run it with make compare")
@@ -93,6 +93,6 @@ func sendTo(t *testing.T, transport *http.Transport, method, address, body strin
 	defer response.Body.Close() //nolint:errcheck // read to its end
 
 	if _, err := io.Copy(io.Discard, response.Body); err != nil || response.StatusCode != http.StatusOK {
-		t.Errorf("%s got the status %d (error: %v), want 200", method, response.StatusCode, err)
+		t.Errorf("%s: got status %d (error: %v), want 200", method, response.StatusCode, err)
 	}
 }

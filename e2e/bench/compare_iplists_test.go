@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestCompareIPLists prints what forwarding costs with 10,000 entries in each of the three lists. The ratios are to a
-// gateway without lists, which is the one given with -against, if any.
+// TestCompareIPLists prints the cost of forwarding with 10,000 entries in each of the three IP lists. The baseline is a
+// gateway without lists, which runs the -against binary if one is given.
 func TestCompareIPLists(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -30,7 +30,7 @@ func TestCompareIPLists(t *testing.T) {
 	}
 	var entries []byte
 	for i := range 9999 {
-		entries = fmt.Appendf(entries, "\n  %d.%d.0.7,", 1+i%200, i/200) // no two are neighbors, so none are merged
+		entries = fmt.Appendf(entries, "\n  %d.%d.0.7,", 1+i%200, i/200) // no two are adjacent, so none are merged
 	}
 
 	const (

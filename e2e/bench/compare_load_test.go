@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// steadily calls send at a fixed rate, and returns when all calls have. Unlike wrk, it doesn't wait for a response before
-// the next request, so a server that stalls gets as many requests as it would from real clients.
+// steadily calls send at a fixed rate and waits for all calls to return. Unlike wrk, it doesn't wait for a response before
+// sending the next request, so a stalled server gets as many requests as it would from real clients.
 func steadily(perSecond int, length time.Duration, send func(i int)) {
 	var calls sync.WaitGroup
 	began := time.Now()
@@ -25,7 +25,7 @@ func steadily(perSecond int, length time.Duration, send func(i int)) {
 	calls.Wait()
 }
 
-// loadClient sends requests to one server. It takes less CPU time from that server than a client of net/http.
+// loadClient sends requests to one server. It competes less with that server for CPU time than a net/http client would.
 type loadClient struct{ *fasthttp.HostClient }
 
 func newLoadClient(t *testing.T, s server) loadClient {
@@ -56,9 +56,9 @@ func (c loadClient) send(r harness.Request, timeout time.Duration) error {
 	return nil
 }
 
-// slowestHundredth sends requests steadily for as long as it takes to write usage once. It returns the 99th percentile
-// of their latency in milliseconds.
-func (c loadClient) slowestHundredth(t *testing.T, perSecond int, next func() harness.Request) float64 {
+// p99Latency sends requests at a fixed rate for one usageInterval, and returns their 99th percentile
+// latency in milliseconds.
+func (c loadClient) p99Latency(t *testing.T, perSecond int, next func() harness.Request) float64 {
 	latencies := make([]time.Duration, usageInterval*time.Duration(perSecond)/time.Second)
 	steadily(perSecond, usageInterval, func(i int) {
 		r := next()

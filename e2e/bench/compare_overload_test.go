@@ -16,15 +16,15 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// overloadScene is an API that gets twice as many requests as it can serve. It waits instead of computing, so its
-// capacity doesn't depend on the machine.
-type overloadScene struct {
+// overloadScenario describes an API that gets twice as many requests as it can serve. The API sleeps instead of computing,
+// so its capacity doesn't depend on the machine.
+type overloadScenario struct {
 	name      string
-	workers   int           // number of requests that the API works on at once
-	work      time.Duration // the API's time for one request
-	patience  time.Duration // time after which a client leaves
+	workers   int           // number of requests that the API handles concurrently
+	work      time.Duration // time the API spends on one request
+	timeout   time.Duration // time after which a client disconnects
 	addresses int
-	body      int  // size of a request's body, in bytes
+	body      int  // request body size in bytes
 	streams   bool // true if the API responds with an event stream
 }
 
@@ -39,39 +39,40 @@ func TestCompareOverload(t *testing.T) {
 	printRow("capacity that an overloaded API delivers", names...)
 
 	const fast = 100 * time.Millisecond
-	for _, scene := range []overloadScene{
-		{name: "client addresses: 1", workers: 50, work: fast, patience: 3 * time.Second, addresses: 1},
-		{name: "client addresses: 50", workers: 50, work: fast, patience: 3 * time.Second, addresses: 50},
-		{name: "client addresses: 10000", workers: 50, work: fast, patience: 3 * time.Second, addresses: 10_000},
-		{name: "bodies of 9 KB", workers: 50, work: fast, patience: 3 * time.Second, addresses: 10_000, body: 9000},
-		{name: "streamed answers", workers: 50, work: time.Second, patience: 5 * time.Second, addresses: 10_000, body: 100, streams: true},
-		{name: "a slow API", workers: 8, work: 4 * time.Second, patience: 15 * time.Second, addresses: 10_000},
+	for _, scenario := range []overloadScenario{
+		{name: "client addresses: 1", workers: 50, work: fast, timeout: 3 * time.Second, addresses: 1},
+		{name: "client addresses: 50", workers: 50, work: fast, timeout: 3 * time.Second, addresses: 50},
+		{name: "client addresses: 10000", workers: 50, work: fast, timeout: 3 * time.Second, addresses: 10_000},
+		{name: "bodies of 9 KB", workers: 50, work: fast, timeout: 3 * time.Second, addresses: 10_000, body: 9000},
+		{name: "streamed answers", workers: 50, work: time.Second, timeout: 5 * time.Second, addresses: 10_000, body: 100, streams: true},
+		{name: "a slow API", workers: 8, work: 4 * time.Second, timeout: 15 * time.Second, addresses: 10_000},
 	} {
 		var cells []any
 		eachBinary(func(name, path string) {
-			t.Run(name+"/"+scene.name, func(t *testing.T) {
-				cells = append(cells, fmt.Sprintf("%.0f %%", 100*scene.deliveredShare(t, path)))
+			t.Run(name+"/"+scenario.name, func(t *testing.T) {
+				cells = append(cells, fmt.Sprintf("%.0f %%", 100*scenario.deliveredShare(t, path)))
 			})
 		})
-		printRow(scene.name, cells...)
+		printRow(scenario.name, cells...)
 	}
 }
 
-// deliveredShare returns the responses that clients got once the queue had built up, as a share of the API's capacity.
-func (s overloadScene) deliveredShare(t *testing.T, path string) float64 {
+// deliveredShare returns the rate of successful responses once the queue has built up, as a fraction of
+// the API's capacity.
+func (s overloadScenario) deliveredShare(t *testing.T, path string) float64 {
 	c := newLoadClient(t, startMeasured(t, path, harness.Settings{
 		"GATEWAY_UPSTREAM": s.startAPI(t), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
 		overloadSetting(t, path): fmt.Sprint(s.workers * 3 / 2), // as the manual advises
 	}))
 
 	capacity := float64(s.workers) / s.work.Seconds()
-	buildUp := 3 * s.patience
+	buildUp := 3 * s.timeout
 	measured := max(5*time.Second, 10*s.work)
 
 	var delivered atomic.Int64
 	from := time.Now().Add(buildUp)
 	steadily(int(2*capacity), buildUp+measured, func(i int) {
-		err := c.send(s.request(i), s.patience)
+		err := c.send(s.request(i), s.timeout)
 		if since := time.Since(from); err == nil && since >= 0 && since < measured {
 			delivered.Add(1)
 		}
@@ -79,8 +80,8 @@ func (s overloadScene) deliveredShare(t *testing.T, path string) float64 {
 	return float64(delivered.Load()) / measured.Seconds() / capacity
 }
 
-// overloadSetting returns the limit that a gateway's manual advises for an overload. 0.6.0 and earlier releases don't
-// start with GATEWAY_UPSTREAM_CAPACITY.
+// overloadSetting returns the setting that this binary's manual recommends against overload. Releases up to 0.6.0 refuse
+// to start with GATEWAY_UPSTREAM_CAPACITY.
 func overloadSetting(t *testing.T, path string) string {
 	const capacity = "GATEWAY_UPSTREAM_CAPACITY"
 	program, err := os.ReadFile(path)
@@ -94,9 +95,9 @@ func overloadSetting(t *testing.T, path string) string {
 	return "GATEWAY_UPSTREAM_MAX_CONNS"
 }
 
-func (s overloadScene) request(i int) harness.Request {
+func (s overloadScenario) request(i int) harness.Request {
 	n := i % s.addresses
-	address := netip.AddrFrom4([4]byte{10, 0, byte(n >> 8), byte(n)}) //nolint:gosec // its bytes
+	address := netip.AddrFrom4([4]byte{10, 0, byte(n >> 8), byte(n)}) //nolint:gosec // truncation is intended
 
 	r := harness.Get("/").With("X-Forwarded-For", address.String())
 	if s.body > 0 {
@@ -106,9 +107,9 @@ func (s overloadScene) request(i int) harness.Request {
 	return r
 }
 
-// startAPI returns the URL of an API that queues the requests for which no worker is free. Like most, it doesn't
-// notice that a client has left.
-func (s overloadScene) startAPI(t *testing.T) string {
+// startAPI returns the URL of an API that queues requests while all its workers are busy. Like most APIs, it doesn't
+// notice when a client disconnects.
+func (s overloadScenario) startAPI(t *testing.T) string {
 	workers := make(chan struct{}, s.workers)
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -120,7 +121,7 @@ func (s overloadScene) startAPI(t *testing.T) string {
 			}
 		}
 
-		event() // like a language model's server, it responds before the work begins
+		event() // like a model server, start the response before the work begins
 		select {
 		case workers <- struct{}{}:
 		case <-t.Context().Done(): // its queue may be minutes long by then

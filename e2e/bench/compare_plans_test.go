@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestComparePlans prints what credits, a burst and billing days cost. The ratios are to the last column of each row.
+// TestComparePlans prints the cost of credits, burst limits and billing days. Each row's last column is its baseline.
 func TestComparePlans(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -23,8 +23,8 @@ func TestComparePlans(t *testing.T) {
 	t.Run("days", comparePlansBillingDays)
 }
 
-// monthlyRequests is a policy that 0.6.0 can read too. It has no limit per minute, so that no wait for Redis hides a
-// difference.
+// monthlyRequests is a policy that 0.6.0 can also load. It has no per-minute limit, because waiting for Redis would hide
+// the differences.
 const monthlyRequests = "default: {requests_per_month: 1000000000000}\nroutes: {/: {auth: required}}"
 
 func (b countingBench) startWithPolicy(path, policy string) server {
@@ -68,7 +68,7 @@ func comparePlansBillingDays(t *testing.T) {
 	printRow("99th percentile at 1,000 requests a second", "10,000 projects", "one project")
 	printRow("credits, and months on billing days", inRounds("%.1f ms", func() (slowest []float64) {
 		for _, l := range loads {
-			slowest = append(slowest, l.client.slowestHundredth(t, 1000, func() harness.Request { return anyCustomer(l.keys) }))
+			slowest = append(slowest, l.client.p99Latency(t, 1000, func() harness.Request { return anyCustomer(l.keys) }))
 		}
 		return slowest
 	})...)

@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestComparePolicies prints the CPU time of loading 50,000 projects: on three plans, and with their limits
-// written out, which a gateway given with -against can read too.
+// TestComparePolicies prints the CPU time needed to load a policy with 50,000 projects. One version puts them on three
+// plans. The other spells out each project's limits, so that the -against binary can load it too.
 func TestComparePolicies(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -40,7 +40,7 @@ func TestComparePolicies(t *testing.T) {
 		for _, l := range loads {
 			check := exec.CommandContext(t.Context(), l.program, "policy", "check", l.file) //nolint:gosec // the gateways under test
 			if out, err := check.CombinedOutput(); err != nil {
-				t.Fatalf("%v: %s", err, out)
+				t.Fatalf("gateway policy check failed: %v: %s", err, out)
 			}
 			times = append(times, float64((check.ProcessState.UserTime() + check.ProcessState.SystemTime()).Milliseconds()))
 		}

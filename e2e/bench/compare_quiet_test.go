@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestCompareQuiet prints what a request costs far below saturation, where most gateways run. There, much of the CPU time
-// goes into waking threads.
+// TestCompareQuiet prints the cost of a request far below saturation, where most gateways run. At that load, much of the
+// CPU time goes into waking threads.
 func TestCompareQuiet(t *testing.T) {
 	if !*compare {
 		t.Skip("takes a minute; run it with make compare")
@@ -41,13 +41,13 @@ func TestCompareQuiet(t *testing.T) {
 	}
 
 	printRow("200 requests a second, 100 projects, all audited", names...)
-	printRow("voluntary context switches per request", inRounds("%.1f", recall(switches))...)
-	printRow("CPU time per request, with Redis", inRounds("%.0f µs", recall(withRedis))...)
+	printRow("voluntary context switches per request", inRounds("%.1f", replay(switches))...)
+	printRow("CPU time per request, with Redis", inRounds("%.0f µs", replay(withRedis))...)
 	printRow("its ratio in the best and the worst round", ratioRanges(withRedis)...)
 }
 
-// copyOfBinary returns the path of a new copy of a program. A file whose pages are shared with another process, or
-// were cached in another way, can be a tenth faster or slower.
+// copyOfBinary returns the path of a fresh copy of a program. A binary can run 10% faster or slower if its pages are
+// shared with another process or were cached differently.
 func copyOfBinary(t *testing.T, path string) string {
 	t.Helper()
 	copied := filepath.Join(t.TempDir(), "gateway")
@@ -57,17 +57,17 @@ func copyOfBinary(t *testing.T, path string) string {
 	return copied
 }
 
-// quietCosts returns for each server the gateway's voluntary context switches per request, and the microseconds of CPU
-// time per request of the gateway and its Redis. The servers get their requests in turn, so they share the machine's
-// noise, but don't compete for its cores. A round lasts as long as it takes to write usage once.
+// quietCosts returns two per-request figures for each server: the gateway's voluntary context switches, and the CPU time
+// of the gateway and its Redis in microseconds. Requests go to the servers round-robin, so they see the same noise without
+// competing for cores. A round lasts one usageInterval.
 func quietCosts(t *testing.T, servers []server, keys []string) (switches, cpuTimes []float64) {
 	const perSecond = 200
 
 	var clients []loadClient
-	var before []effort
+	var before []resourceUse
 	for _, s := range servers {
 		clients = append(clients, newLoadClient(t, s))
-		before = append(before, s.effort(t))
+		before = append(before, s.resourceUse(t))
 	}
 
 	order := rand.Perm(len(servers))
@@ -79,28 +79,28 @@ func quietCosts(t *testing.T, servers []server, keys []string) (switches, cpuTim
 
 	requests := perSecond * usageInterval.Seconds()
 	for i, s := range servers {
-		after := s.effort(t)
+		after := s.resourceUse(t)
 		switches = append(switches, (after.switches-before[i].switches)/requests)
 		cpuTimes = append(cpuTimes, (after.nanoseconds-before[i].nanoseconds)/1000/requests)
 	}
 	return switches, cpuTimes
 }
 
-// effort is what a server has used since its start.
-type effort struct {
+// resourceUse is what a server has consumed since it started.
+type resourceUse struct {
 	switches    float64 // voluntary context switches of the gateway
 	nanoseconds float64 // CPU time of the gateway and its Redis; the 10 ms steps of server.cpuTime are too coarse here
 }
 
-func (s server) effort(t *testing.T) effort {
+func (s server) resourceUse(t *testing.T) resourceUse {
 	t.Helper()
-	return effort{
+	return resourceUse{
 		switches:    sumOverThreads(t, s.pid, "status", "\nvoluntary_ctxt_switches:"),
 		nanoseconds: sumOverThreads(t, s.pid, "schedstat", "") + sumOverThreads(t, s.storePID, "schedstat", ""),
 	}
 }
 
-// sumOverThreads adds up the number that follows a label in a file of each thread of a process.
+// sumOverThreads reads the named /proc file for each thread of a process, and sums the numbers that follow label.
 func sumOverThreads(t *testing.T, pid int, file, label string) (sum float64) {
 	t.Helper()
 	paths, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/%s", pid, file))
@@ -119,8 +119,8 @@ func sumOverThreads(t *testing.T, pid int, file, label string) (sum float64) {
 	return sum
 }
 
-// recall returns a measurement for inRounds that gives the results of earlier rounds.
-func recall(byRound [][]float64) func() []float64 {
+// replay returns a measure function for inRounds that replays recorded results, one round per call.
+func replay(byRound [][]float64) func() []float64 {
 	return func() (next []float64) {
 		next, byRound = byRound[0], byRound[1:]
 		return next

@@ -16,13 +16,14 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// quotaPolicies have a small quota, and one that is just too large for totals in Redis. No project uses either up.
+// quotaPolicies holds a small quota, and one that is just too large to be tracked as a total in Redis. No
+// project exhausts either.
 var quotaPolicies = []string{
 	"default: {requests_per_month: 100000, locks_per_minute: 1000000}",
 	"default: {requests_per_month: 100001, locks_per_minute: 1000000}",
 }
 
-// TestCompareSmallQuotas prints what it costs to keep a quota exact, and what such traffic does to locks.
+// TestCompareSmallQuotas prints the cost of enforcing a quota exactly, and how that traffic affects locks.
 func TestCompareSmallQuotas(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -35,16 +36,17 @@ func TestCompareSmallQuotas(t *testing.T) {
 	t.Run("cpu", compareSmallQuotasCPU)
 	t.Run("near", func(t *testing.T) { compareSmallQuotasLatency(t, 0, "2s") })
 
-	// After each new connection, locks wait for a check for lost data. At this distance, that can outlast the default timeout.
+	// After each new connection, lock requests wait for a data-loss check. With this delay, the check can outlast the
+	// default timeout.
 	for _, timeout := range []string{"2s", "4s"} {
 		t.Run("far,timeout="+timeout, func(t *testing.T) { compareSmallQuotasLatency(t, 300*time.Millisecond, timeout) })
 	}
 }
 
-// smallQuota is the largest quota that has totals in Redis.
+// smallQuota is the largest quota that is tracked as a total in Redis.
 const smallQuota = 100_000
 
-// startWithPlan starts a gateway whose projects have a rate limit and a quota of credits. It also returns its Redis.
+// startWithPlan starts a gateway whose projects have a rate limit and a credit quota. It also returns its Redis.
 func (b countingBench) startWithPlan(path string, quota int) (server, *redistest.Server) {
 	policy := fmt.Sprintf("default: {requests_per_minute: 60000, credits_per_month: %d, locks_per_minute: 1000000}\n"+
 		"routes: {/: {auth: required, cost: 1}}", quota)
@@ -61,7 +63,7 @@ func (b countingBench) startWithPlan(path string, quota int) (server, *redistest
 	return s, redis
 }
 
-// compareSmallQuotasVersions prints what a request with a plan costs. All versions get their requests at the same time.
+// compareSmallQuotasVersions prints the cost of a request under a plan. All versions are under load concurrently.
 func compareSmallQuotasVersions(t *testing.T) {
 	const perSecond, seconds = 500, 10
 	b := newCountingBench(t)
@@ -94,8 +96,8 @@ func compareSmallQuotasVersions(t *testing.T) {
 	loads.Wait()
 }
 
-// compareSmallQuotasStarved prints what happens to locks while Redis is short of CPU time. A quota that is too large for totals
-// shows what the shortage does by itself.
+// compareSmallQuotasStarved prints what happens to locks while Redis is starved of CPU time. A quota too large to be
+// tracked as a total is the control: it shows the effect of the starvation alone.
 func compareSmallQuotasStarved(t *testing.T) {
 	b := newCountingBench(t)
 	keys := b.newKeys(100)
@@ -123,11 +125,11 @@ func compareSmallQuotasStarved(t *testing.T) {
 	measure("gateway, with a larger quota", harness.Binary(), smallQuota+1)
 }
 
-// starve gives a process only 2 % of a core for some time. It freezes the process whenever that has used more, as a container's
-// limit does.
+// starve limits a process to 2% of a core for the given time. Like a container's CPU limit, it freezes the process
+// whenever it exceeds that share.
 func starve(t *testing.T, pid int, length time.Duration) {
 	cpuTime := func() (used time.Duration) {
-		_, _ = fmt.Sscan(harness.ReadFile(t, fmt.Sprintf("/proc/%d/schedstat", pid)), &used) // the first number has the nanoseconds
+		_, _ = fmt.Sscan(harness.ReadFile(t, fmt.Sprintf("/proc/%d/schedstat", pid)), &used) // the first field is CPU time in nanoseconds
 		return used
 	}
 
@@ -172,8 +174,8 @@ func compareSmallQuotasLatency(t *testing.T, delay time.Duration, timeout string
 	printRow("an acquire meanwhile", acquired...)
 }
 
-// warmLatency sends requests steadily, and returns the median and the 99th percentile of their latency. Those leave out
-// the first seconds, in which connections are opened. It also names the number of failures, if there are any.
+// warmLatency sends requests at a fixed rate and returns their median and p99 latency, plus the number of failures if
+// there are any. The latencies exclude the first seconds, when connections are being opened.
 func (c loadClient) warmLatency(t *testing.T, perSecond int, next func(i int) harness.Request) string {
 	const warmUp, measured = 5, 10 // seconds
 	var failed atomic.Int64

@@ -19,7 +19,7 @@ func TestCompareRateLimits(t *testing.T) {
 	t.Run("windows", compareRateLimitWindows)
 }
 
-// newVisitorBench sends an anon key, because service keys have no limit per caller.
+// newVisitorBench returns a bench that uses an anon key, because per-caller limits don't apply to service-role keys.
 func newVisitorBench(t *testing.T) countingBench {
 	b := newCountingBench(t)
 	t.Setenv("CREDENTIAL", harness.New(t, b.shared).Mint(t, auth.Grant{Kind: auth.Anon, Project: uuid.New()}))

@@ -19,10 +19,10 @@ import (
 )
 
 const (
-	// regionsApart is the round trip between the regions. It's so long that the speed of the machine matters little.
+	// regionsApart is the round-trip time between regions. It's long enough that the machine's speed hardly matters.
 	regionsApart = 160 * time.Millisecond
 
-	// regionsPolicy has limits that are never reached, but too low for blocks.
+	// regionsPolicy has limits that are never reached, but are too low for requests to be counted in blocks.
 	regionsPolicy = `
 default:
   requests_per_minute: 1000
@@ -32,8 +32,8 @@ routes: {/limited: {auth: required}}
 `
 )
 
-// TestCompareRegions prints how many round trips a request waits at a gateway that is far from the store, and what the
-// traffic of such gateways does to the locks at home.
+// TestCompareRegions prints how many round trips a request takes at a gateway far from the store, and how traffic at such
+// gateways affects locks in the store's home region.
 func TestCompareRegions(t *testing.T) {
 	if !*compare {
 		t.Skip("takes three minutes; run it with make compare")
@@ -62,7 +62,7 @@ func TestCompareRegions(t *testing.T) {
 	}
 }
 
-// regionsBench has a gateway beside the store, and four distant ones.
+// regionsBench has one gateway in the store's region and four in a distant one.
 type regionsBench struct {
 	t       *testing.T
 	home    *harness.Gateway
@@ -99,7 +99,7 @@ func newRegionsBench(t *testing.T, onPostgres, countsInRegion bool) regionsBench
 	return b
 }
 
-// distantRequests returns the median round trips of each kind of request, sent one at a time.
+// distantRequests returns the median number of round trips for each kind of request, sent one at a time.
 func (b regionsBench) distantRequests() (cells []string) {
 	const samples = 7
 	g := b.distant[0]
@@ -118,7 +118,7 @@ func (b regionsBench) distantRequests() (cells []string) {
 			acquired, service.Release("key", owner),
 		} {
 			if r.Status >= http.StatusMultipleChoices {
-				b.t.Fatalf("got %v, want a success", r)
+				b.t.Fatalf("request to a distant gateway: got %v, want a success", r)
 			}
 			waits[i] = append(waits[i], roundTripsOf(r))
 		}
@@ -130,8 +130,8 @@ func (b regionsBench) distantRequests() (cells []string) {
 	return cells
 }
 
-// locksAtHome acquires locks while each distant gateway forwards five requests a second for the same project. It returns
-// their median round trips, and the share that has failed.
+// locksAtHome acquires locks at the home gateway while each distant gateway forwards five requests per second for the same
+// project. It returns the acquires' median number of round trips and their failure rate.
 func (b regionsBench) locksAtHome() []string {
 	const (
 		perSecond = 5

@@ -19,8 +19,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestCompareAudit prints what a forwarded request costs with each setting of the audit log, beside a gateway given with
-// -against. Requests have a browser's user agent, and their project has a plan.
+// TestCompareAudit prints the cost of a forwarded request with GATEWAY_AUDIT_FORWARDED set to errors and to all, next to
+// the -against binary. Requests carry a browser's user agent, and their project has a plan.
 func TestCompareAudit(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -46,8 +46,8 @@ func TestCompareAudit(t *testing.T) {
 
 const browserAgent = "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36"
 
-// TestCompareReport prints the time and the memory that gateway traffic takes for log files. The file has a million
-// events of one hour, with 50 endpoints, 1,000 projects and 200,000 addresses. For ten million, it's piped in ten times.
+// TestCompareReport prints the time and memory that `gateway traffic` needs to process a log. The file holds a million
+// events from one hour, with 50 endpoints, 1,000 projects and 200,000 addresses. For ten million, it's piped in ten times.
 func TestCompareReport(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -104,8 +104,8 @@ func writeEvents(t *testing.T, n int) *os.File {
 	return file
 }
 
-// measureCommand runs a command of the binary, and returns its time and its peak memory in bytes. It asks /proc, because
-// the peak that a finished process reports can be that of its parent.
+// measureCommand runs a gateway command and returns its duration and its peak memory in bytes. It polls /proc, because the
+// peak reported for a finished process can be its parent's.
 func measureCommand(t *testing.T, stdin io.Reader, args []string) (took time.Duration, peak uint64) {
 	cmd := harness.Command(t, nil, args...)
 	cmd.Stdin = stdin

@@ -9,7 +9,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestCompareRoutes prints what patterns and the fields for browser apps cost. The ratios are to the last column of each row.
+// TestCompareRoutes prints the cost of route patterns and of the route fields for browser apps. Each row's
+// last column is its baseline.
 func TestCompareRoutes(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -43,7 +44,7 @@ func compareRoutesUnused(t *testing.T) {
 }
 
 func compareRoutesPatterns(t *testing.T) {
-	// The routes differ in their auth, because the gateway needn't compare those that are alike.
+	// The routes have different auth settings, because the gateway can skip comparing routes that are alike.
 	patterns := []byte(plainRoutes)
 	for i := range 50 {
 		patterns = fmt.Appendf(patterns, "  GET /api/service-%d/orders/{id}: {auth: optional}\n", i)
@@ -70,7 +71,8 @@ func compareRoutesBrowser(t *testing.T) {
 	printRow("IP limit, max_body and cors, POST from a page", cpuPerRequest(t, servers, asPost+setOrigin)...)
 }
 
-// TestScale_MillionAddresses prints how much a busy gateway grows when its requests come from different addresses.
+// TestScale_MillionAddresses prints how much a busy gateway's memory grows when every request comes from a
+// different address.
 func TestScale_MillionAddresses(t *testing.T) {
 	if !*compare {
 		t.Skip("only measures; run it with make sizing")

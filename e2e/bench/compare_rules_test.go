@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestCompareRules prints what forwarding costs with 100 routes that ask for a role, a project and a permission. It
-// compares that with 100 routes that only need a credential, which a gateway given with -against can serve too.
+// TestCompareRules prints the cost of forwarding with 100 routes that require a role, a project and a permission. The
+// baseline is 100 routes that only require a credential, which the -against binary can serve too.
 func TestCompareRules(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")

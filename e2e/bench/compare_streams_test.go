@@ -25,9 +25,9 @@ import (
 const (
 	manyStreams = 1500 // with the default settings and 6,000 open files, one address can open 1,536
 	busyStreams = 200
-	busyRate    = 20 // events a second on each busy stream
+	busyRate    = 20 // events per second on each busy stream
 
-	// modelEvent is one token of a language model's answer.
+	// modelEvent is one token of a language model's response.
 	modelEvent = `data: {"id":"chatcmpl-4711","object":"chat.completion.chunk","created":1790000000,"model":"small",` +
 		`"choices":[{"index":0,"delta":{"content":" token"},"finish_reason":null}],"usage":null}` + "\n\n"
 
@@ -66,8 +66,8 @@ var (
 
 func asChunk(data string) string { return fmt.Sprintf("%x\r\n%s\r\n", len(data), data) }
 
-// TestCompareStreams prints what open streams cost nginx, haproxy, the gateway and, with -against, another gateway. All
-// get their events at the same time, so that other load on the machine affects all of them. Only gateways bill a stream.
+// TestCompareStreams prints the cost of open streams in nginx, haproxy, the gateway and the -against binary, if any. All
+// of them get events concurrently, so other load on the machine affects them equally. Only the gateways bill streams.
 func TestCompareStreams(t *testing.T) {
 	if !*compare {
 		t.Skip("only measures; run it with make compare")
@@ -112,7 +112,7 @@ func TestCompareStreams(t *testing.T) {
 	})
 }
 
-// cpuPerEvent sends each relay this many events a second, evenly spread over the second and over its streams.
+// cpuPerEvent sends each relay rate events over one second, spread evenly over time and over its streams.
 func cpuPerEvent(t *testing.T, relays []*streamRelay, kind streamKind, rate int) []any {
 	return cpuPerSent(t, relays, rate, func() {
 		began := time.Now()
@@ -125,7 +125,8 @@ func cpuPerEvent(t *testing.T, relays []*streamRelay, kind streamKind, rate int)
 	})
 }
 
-// cpuPerChunk lets the relays take short turns, in which each gets chunks as fast as the API can write them.
+// cpuPerChunk returns each relay's CPU time per chunk. The relays take short turns receiving chunks as
+// fast as the API can write them.
 func cpuPerChunk(t *testing.T, relays []*streamRelay) []any {
 	const turns, chunks = 20, 500
 	return cpuPerSent(t, relays, turns*chunks, func() {
@@ -139,7 +140,7 @@ func cpuPerChunk(t *testing.T, relays []*streamRelay) []any {
 	})
 }
 
-// cpuPerSent repeats a round that sends each relay count events, and returns their CPU times for one event.
+// cpuPerSent repeats a round that sends count events to each relay, and returns each relay's CPU time per event.
 func cpuPerSent(t *testing.T, relays []*streamRelay, count int, round func()) []any {
 	return inRounds("%.1f µs", func() (costs []float64) {
 		var before []time.Duration
@@ -156,7 +157,7 @@ func cpuPerSent(t *testing.T, relays []*streamRelay, count int, round func()) []
 	})
 }
 
-// exactCPUTime is cpuTime without the rounding to 10 ms, which is a tenth of a round here.
+// exactCPUTime is cpuTime without the rounding to 10 ms, which would be a tenth of a round's CPU time here.
 func (s server) exactCPUTime(t *testing.T) (total time.Duration) {
 	t.Helper()
 	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", s.pid)) // fails only for an invalid pattern
@@ -202,13 +203,13 @@ type streamRelay struct {
 	credential string
 
 	api     net.Listener
-	streams []net.Conn // the API's ends
+	streams []net.Conn // the API's side of each connection
 
-	sent     int64        // bytes of events, without the framing of chunks
-	received atomic.Int64 // the same, at the clients
+	sent     int64        // event bytes sent by the API, excluding chunk framing
+	received atomic.Int64 // event bytes received by the clients
 }
 
-// startStreamRelays also prints their names. The last one is what the others are compared with.
+// startStreamRelays starts all the proxies and prints their names. The last one is the baseline.
 func startStreamRelays(t *testing.T) (relays []*streamRelay) {
 	var names []any
 	eachBinary(func(name, path string) {
@@ -232,7 +233,7 @@ func newStreamRelay(t *testing.T) *streamRelay {
 func startStreamGateway(t *testing.T, path string, given harness.Settings) *streamRelay {
 	r := newStreamRelay(t)
 	given["GATEWAY_UPSTREAM"] = "http://" + r.api.Addr().String()
-	given["GATEWAY_UPSTREAM_MAX_WEBSOCKETS"] = "2048" // the default of 0.13.0 is lower
+	given["GATEWAY_UPSTREAM_MAX_WEBSOCKETS"] = "2048" // 0.13.0 has a lower default
 	given["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", streamsPolicy)
 	given["GATEWAY_AUDIT_LOG"] = os.DevNull
 
@@ -319,8 +320,8 @@ func (r *streamRelay) receive(t *testing.T, client net.Conn) {
 	case http.StatusSwitchingProtocols:
 		events = reader
 	default:
-		t.Errorf("a stream got %s", response.Status)
-		_ = r.api.Close() // open waits for the request there
+		t.Errorf("opening a stream: got %s, want 200 or 101", response.Status)
+		_ = r.api.Close() // unblocks open, which is waiting in Accept
 	}
 
 	for buffer := make([]byte, 4<<10); err == nil; {
@@ -330,7 +331,7 @@ func (r *streamRelay) receive(t *testing.T, client net.Conn) {
 	}
 }
 
-// send lets the API write an event to the stream whose turn it is.
+// send writes an event from the API to one stream, chosen round-robin by turn.
 func (r *streamRelay) send(t *testing.T, turn int, event string) {
 	if _, err := io.WriteString(r.streams[turn%len(r.streams)], event); err != nil {
 		t.Fatal(err)

@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestCompareStrictAudit prints what GATEWAY_AUDIT_STRICT costs, with a file as the log. The ratios are to a gateway
-// without it, which is the one given with -against, if any. All have GATEWAY_AUDIT_FORWARDED=all.
+// TestCompareStrictAudit prints the cost of GATEWAY_AUDIT_STRICT when logging to a file. The baseline is a non-strict
+// gateway, which runs the -against binary if one is given. All use GATEWAY_AUDIT_FORWARDED=all.
 func TestCompareStrictAudit(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")

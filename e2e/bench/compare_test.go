@@ -24,12 +24,12 @@ import (
 var against = flag.String("against", "", "path of another gateway binary, for TestCompareWithNginx")
 
 const (
-	rounds      = 7                     // of one second for each server: with -against, everything takes less than four minutes
-	turn        = 50 * time.Millisecond // of one server within a round; the speed of a shared machine changes within a second
+	rounds      = 7                     // one second per server each; with -against, the whole run takes under four minutes
+	turn        = 50 * time.Millisecond // one server's time slice in a round; a shared machine's speed varies within a second
 	connections = 1000                  // for measuring memory
 )
 
-// scenarios are what wrk sends, as Lua scripts for it.
+// scenarios are the requests that wrk sends, as Lua scripts.
 var scenarios = []struct{ name, script string }{
 	{"GET 1 KiB", ""},
 	{"GET 1 KiB with a credential", setCredential},
@@ -41,12 +41,12 @@ var scenarios = []struct{ name, script string }{
 
 const setCredential = `wrk.headers["Authorization"] = "Bearer " .. os.getenv("CREDENTIAL")`
 
-// server is a process that is measured.
+// server is a process under measurement.
 type server struct {
 	address string
 	pid     int
 
-	storePID int               // of its Redis; 0 if that isn't measured
+	storePID int               // PID of its Redis, or 0 if Redis isn't measured
 	store    *redistest.Server // its Redis, if a countingBench has started it
 }
 
@@ -176,8 +176,8 @@ func latencyOnOneConnection(t *testing.T, servers []server, script string) (cell
 	})
 }
 
-// inRounds repeats a measurement of several servers. It returns the medians, and in brackets the shares of what
-// the last server needs. Those compare measurements of the same round, because other load changes.
+// inRounds repeats a measurement of several servers. It returns each server's median, followed in parentheses by its
+// median ratio to the last server. Ratios are computed within a round, because background load varies.
 func inRounds(format string, measure func() []float64) (cells []any) {
 	var results [][]float64 // by server, then by round
 	for round := range rounds {
@@ -211,7 +211,7 @@ func (s server) connect(t *testing.T) {
 	_, err = io.WriteString(conn, "HEAD / HTTP/1.1\r\nHost: api\r\n\r\n")
 	status := make([]byte, len("HTTP/1.1 200"))
 	if _, readErr := io.ReadFull(conn, status); errors.Join(err, readErr) != nil || !strings.HasSuffix(string(status), "200") {
-		t.Fatalf("got %q, %v", status, errors.Join(err, readErr))
+		t.Fatalf("HEAD /: got %q (error: %v), want status 200", status, errors.Join(err, readErr))
 	}
 }
 
@@ -238,7 +238,7 @@ func (s server) cpuTime(t *testing.T) time.Duration {
 	return time.Duration(user+system) * tick
 }
 
-// memory returns a value from the process's status, in MiB.
+// memory returns the named field of /proc/PID/status, in MiB.
 func (s server) memory(t *testing.T, name string) float64 {
 	t.Helper()
 	_, rest, _ := strings.Cut(harness.ReadFile(t, fmt.Sprintf("/proc/%d/status", s.pid)), name+":")

@@ -22,12 +22,12 @@ import (
 const (
 	reportEvents = 100_000
 	reloadPause  = 50 * time.Millisecond // about as fast as a browser reloads while the key is held down
-	reloadCycle  = 12 * time.Second      // a report's two seconds, and the ten for which it's kept
+	reloadCycle  = 12 * time.Second      // two seconds to build a report, plus ten while it's cached
 	lockClients  = 16
 )
 
-// TestCompareTraffic prints what the console's page Traffic costs, with a history in Redis, and what the
-// sentence about recent failures costs.
+// TestCompareTraffic prints the cost of the console's Traffic page with the history in Redis, and the cost of the summary
+// of recent failures.
 func TestCompareTraffic(t *testing.T) {
 	if !*compare {
 		t.Skip("takes minutes; run it with make compare")
@@ -56,23 +56,23 @@ func newTrafficBench(t *testing.T, endpoints []fixture.MadeUpEndpoint) trafficBe
 
 var trafficHeading = regexp.MustCompile(`([\d,]+) requests from`)
 
-// load opens the page for all events, and returns how many it has read. Each variant has another filter, and so needs
-// another report.
+// load opens the Traffic page for all events and returns how many it read. Each variant uses a different filter, so it
+// forces a new report.
 func (b trafficBench) load(t *testing.T, by string, variant int) int {
 	status, page := b.AdminGet(fmt.Sprintf("/traffic?by=%s&since=%ds", by, 3600+variant))
 	found := trafficHeading.FindStringSubmatch(page)
 	if status != http.StatusOK || found == nil {
-		t.Fatalf("the page by %s has the status %d, want 200 and a number of requests:\n%s", by, status, page)
+		t.Fatalf("Traffic page by %s: got status %d, want 200 and a request count:\n%s", by, status, page)
 	}
 
 	read, _ := strconv.Atoi(strings.ReplaceAll(found[1], ",", "")) // the pattern has only digits and commas
 	return read
 }
 
-// compareTrafficPage prints how long a new report takes, and how much memory a gateway needs for several in a row.
+// compareTrafficPage prints how long a new report takes, and how much memory a gateway needs for several consecutive ones.
 func compareTrafficPage(t *testing.T) {
 	printRow("the page Traffic, 100,000 events", "median time", "fewest read", "memory")
-	for _, scene := range []struct {
+	for _, scenario := range []struct {
 		name, by  string
 		endpoints []fixture.MadeUpEndpoint
 	}{
@@ -80,21 +80,21 @@ func compareTrafficPage(t *testing.T) {
 		{"2,000 endpoints", "endpoint", manyEndpoints(2000)},
 		{"20,000 users", "user", fixture.MadeUpEndpoints},
 	} {
-		t.Run(scene.name, func(t *testing.T) { // stops the gateway before the next one starts
-			b := newTrafficBench(t, scene.endpoints)
+		t.Run(scenario.name, func(t *testing.T) { // stops the gateway before the next one starts
+			b := newTrafficBench(t, scenario.endpoints)
 			before := b.server.memory(t, "VmRSS")
 
 			var seconds []float64
 			fewest := reportEvents
 			for round := range rounds {
 				began := time.Now()
-				fewest = min(fewest, b.load(t, scene.by, round))
+				fewest = min(fewest, b.load(t, scenario.by, round))
 				took := time.Since(began)
 				seconds = append(seconds, took.Seconds())
-				time.Sleep(took) // the gateway would let the next one wait
+				time.Sleep(took) // otherwise the gateway would delay the next report
 			}
 
-			printRow(scene.name, fmt.Sprintf("%.2f s", median(seconds)), fewest, fmt.Sprintf("+%.0f MiB", b.server.memory(t, "VmHWM")-before))
+			printRow(scenario.name, fmt.Sprintf("%.2f s", median(seconds)), fewest, fmt.Sprintf("+%.0f MiB", b.server.memory(t, "VmHWM")-before))
 		})
 	}
 }
@@ -146,7 +146,7 @@ func renewWithoutPause(t *testing.T, c loadClient, key string) *atomic.Int64 {
 	return &renewals
 }
 
-// manyEndpoints returns n endpoints that no report merges.
+// manyEndpoints returns n endpoints that are distinct enough that a report doesn't merge them.
 func manyEndpoints(n int) (endpoints []fixture.MadeUpEndpoint) {
 	word := func(i int) string { return fmt.Sprintf("%c%c", 'a'+i%26, 'a'+i/26) }
 	for i := range n {

@@ -23,8 +23,8 @@ type wrkResult struct {
 	storeTime time.Duration // CPU time of the server's Redis
 }
 
-// takeTurns puts load on each server for a second in total, on one at a time. wrk can't run for less than a second,
-// so each server has its own, which is suspended between its turns.
+// takeTurns puts each server under load for one second in total, one server at a time. wrk can't run for less than a
+// second, so each server gets its own wrk process, which is suspended between turns.
 func takeTurns(t *testing.T, servers []server, connections int, script string) (results []wrkResult) {
 	t.Helper()
 	var all []*wrk

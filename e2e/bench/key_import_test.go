@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// BenchmarkKeyImport imports 10,000 keys through a gateway on PostgreSQL. Each has a project of its own, so that takes
-// 20,000 changes. The target is under a minute.
+// BenchmarkKeyImport imports 10,000 keys through a gateway on PostgreSQL. Each key has its own project, so the import
+// makes 20,000 registry changes. The target is under a minute.
 func BenchmarkKeyImport(b *testing.B) {
 	const keys = 10_000
 	server := pgtest.Start(b, "fsync=on")
@@ -35,7 +35,7 @@ func BenchmarkKeyImport(b *testing.B) {
 		command := exec.CommandContext(b.Context(), harness.Binary(), "key", "import", harness.WriteFile(b, "keys.csv", string(file))) //nolint:gosec // our own program
 		command.Env = []string{"LOCKS_URL=" + g.URL, "LOCKS_KEY=" + managerKey}
 		if out, err := command.CombinedOutput(); err != nil || !strings.Contains(string(out), fmt.Sprint(keys, " to adopt")) {
-			b.Fatalf("the import gave %v:\n%s", err, out)
+			b.Fatalf("gateway key import: got error %v, want all keys adopted:\n%s", err, out)
 		}
 	}
 }

@@ -31,19 +31,19 @@ func TestScale_KeyListStaysBounded(t *testing.T) {
 		testkit.Eventually(t, "the store is at the limit", func() bool { return stored() == limit })
 		fixture.WantResources(t, a, before)
 		if listed := len(fixture.KeyRows(t, a)); listed != limit {
-			t.Errorf("%d keys are listed", listed)
+			t.Errorf("key list: got %d keys, want %d", listed, limit)
 		}
 
 		a.Stop()
 		b.Stop()
 		if rows := stored(); rows != limit {
-			t.Errorf("%d keys are stored", rows)
+			t.Errorf("after shutdown: got %d stored keys, want %d", rows, limit)
 		}
 	})
 }
 
-// useNewKeys sends one request with each of many keys, in ten new projects. They're anon keys, so the gateway needs
-// no store to refuse them.
+// useNewKeys sends one request with each of count new keys, spread over ten new projects. They're anon keys, so the
+// gateway refuses them without calling the store.
 func useNewKeys(t *testing.T, g *harness.Gateway, count int) {
 	project := uuid.New()
 	for i := range count {
@@ -54,10 +54,10 @@ func useNewKeys(t *testing.T, g *harness.Gateway, count int) {
 		request.Header.Set(harness.AuthorizationHeader, "Bearer "+key)
 		response, err := http.DefaultClient.Do(request)
 		if err != nil || response.StatusCode != http.StatusForbidden {
-			t.Errorf("%v, %v", response, err)
+			t.Errorf("lock request with an anon key: got %v (error: %v), want status 403", response, err)
 			return
 		}
-		_, _ = io.Copy(io.Discard, response.Body) // so that the connection is used again
+		_, _ = io.Copy(io.Discard, response.Body) // so that the connection is reused
 		_ = response.Body.Close()
 	}
 }

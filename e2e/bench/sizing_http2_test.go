@@ -18,9 +18,9 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-// TestScale_FullListener fills a listener with the requests that take the most memory, all over TLS. Each connection has
-// carried a large request and response before, which leaves it with large buffers. The gateway has to stay within the memory
-// that docs/deploying.md allows.
+// TestScale_FullListener fills a TLS listener with the most memory-hungry requests. Each connection first carries a large
+// request and response, which leaves it with large buffers. The gateway must stay within the memory budget in
+// docs/deploying.md.
 func TestScale_FullListener(t *testing.T) {
 	if !*compare {
 		t.Skip("takes 16,384 connections; run it with make sizing")
@@ -30,7 +30,8 @@ func TestScale_FullListener(t *testing.T) {
 	t.Run("HTTP2", func(t *testing.T) { fillListener(t, 2560, "h2") })
 }
 
-// fillListener does that with clients that offer these protocols. allowed is the memory for 16,384 connections, in MiB.
+// fillListener fills a listener with clients that offer the given protocols. allowed is the memory budget for 16,384
+// connections, in MiB.
 func fillListener(t *testing.T, allowed float64, protocols ...string) {
 	const downloads = 750 // enough for the 512 slots of one upstream
 
@@ -64,13 +65,13 @@ func fillListener(t *testing.T, allowed float64, protocols ...string) {
 		used[i] = crowd.dialAndUse()
 	}
 
-	// Uploads that wait for the upstream, each with a full window. With HTTP/2, there are more than fit.
+	// Start uploads that wait for the upstream, each with a full flow-control window. With HTTP/2, not all of them fit.
 	uploads := limit / 24
 	for _, post := range used[:uploads] {
 		post("/upload", 1<<20, 256<<10)
 	}
 
-	// Each further connection has a request with a small body. Most wait for the upstream, and the rest are refused.
+	// Each remaining connection sends a request with a small body. Most wait for the upstream, and the rest are refused.
 	for _, post := range used[uploads:] {
 		post("/silent", 8<<10, 8<<10)
 	}
@@ -101,7 +102,7 @@ type crowd struct {
 func (c *crowd) dial(protocols ...string) *tls.Conn {
 	c.count++
 	dialer := tls.Dialer{
-		NetDialer: &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(c.count/32>>8), byte(c.count/32))}}, //nolint:gosec // cut to bytes
+		NetDialer: &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 1, byte(c.count/32>>8), byte(c.count/32))}}, //nolint:gosec // truncation is intended
 		Config: &tls.Config{
 			RootCAs: c.gateway.Roots, ServerName: "gateway.example", NextProtos: protocols, CurvePreferences: []tls.CurveID{tls.X25519},
 		},
@@ -114,13 +115,13 @@ func (c *crowd) dial(protocols ...string) *tls.Conn {
 	return conn.(*tls.Conn) //nolint:errcheck // a tls.Dialer returns nothing else
 }
 
-// usedBody is the size of the request and the response that a connection has carried before, in bytes.
+// usedBody is the body size, in bytes, of the first request and response on each connection.
 const usedBody = 64 << 10
 
 // sender sends the first bytes of a POST's body on one connection, and doesn't wait for the response.
 type sender func(path string, length, sent int)
 
-// dialAndUse opens a connection, and has one whole exchange on it.
+// dialAndUse opens a connection and completes one request on it.
 func (c *crowd) dialAndUse() sender {
 	conn := c.dial(c.protocols...)
 	if conn.ConnectionState().NegotiatedProtocol == "h2" {
@@ -129,7 +130,7 @@ func (c *crowd) dialAndUse() sender {
 
 	post := func(path string, length, sent int) {
 		const request = "POST %s HTTP/1.1\r\nHost: api\r\nContent-Length: %d\r\n\r\n%s"
-		go fmt.Fprintf(conn, request, path, length, strings.Repeat("a", sent)) // the gateway doesn't read an upload that waits
+		go fmt.Fprintf(conn, request, path, length, strings.Repeat("a", sent)) // may block: the gateway doesn't read a queued upload
 	}
 
 	post("/files/echo", usedBody, usedBody)

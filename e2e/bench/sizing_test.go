@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// sized returns a size for a test of scale: the full one in make sizing, and otherwise the smallest that exceeds the
+// sized picks a size for a scale test: full under make sizing, and otherwise the smallest that exceeds the
 // bounds under test.
 func sized[T any](smallest, full T) T {
 	if *compare {
@@ -24,7 +24,8 @@ func sized[T any](smallest, full T) T {
 	return smallest
 }
 
-// TestSizing prints the memory figures of docs/reference/performance.md. Each is the growth of a new process.
+// TestSizing prints the memory figures for docs/reference/performance.md. Each is measured as the growth
+// of a fresh process.
 func TestSizing(t *testing.T) {
 	if !*compare {
 		t.Skip("only measures; run it with make sizing")
@@ -53,7 +54,7 @@ func TestSizing(t *testing.T) {
 
 const sizingSamples = 2000
 
-// peakMemory returns the most resident memory that a gateway has had, in MiB.
+// peakMemory returns a gateway's peak resident memory in MiB.
 func peakMemory(t *testing.T, g *harness.Gateway) float64 {
 	return server{pid: g.Process.PID}.memory(t, "VmHWM")
 }
@@ -65,7 +66,7 @@ func lockAndUnlock(t *testing.T, c *harness.Client) {
 			key, owner := strconv.Itoa(worker), uuid.New()
 			for i := range 500 {
 				if r, err := c.Send([]harness.Request{harness.Acquire(key, owner, 60), harness.Release(key, owner)}[i%2]); err != nil || r.Status >= http.StatusBadRequest {
-					t.Error(r, err)
+					t.Errorf("acquire or release: got %v (error: %v), want a success", r, err)
 					return
 				}
 			}
@@ -95,7 +96,8 @@ func memoryPerForwardedRequest(t *testing.T) float64 {
 	return (peakMemory(t, g) - before) * 1024 / sizingSamples
 }
 
-// redisMemoryPerLease takes locks with keys of 36 characters, each for the project that next returns.
+// redisMemoryPerLease returns the bytes of Redis memory per lease. Each lock has a 36-character key and belongs to the
+// project that next returns.
 func redisMemoryPerLease(t *testing.T, next func() uuid.UUID) int {
 	redis := harness.StartRedis(t)
 	g := harness.Start(t, harness.Settings{

@@ -31,15 +31,15 @@ const (
 	behaviourHeader = "X-Behaviour"
 )
 
-// soakTest puts mixed load on a gateway whose upstream misbehaves. Every body, in both directions,
-// consists of the request's id, so that any mix-up shows.
+// soakTest puts mixed load on a gateway whose upstream misbehaves. Every request and response body repeats the request's
+// id, so any mix-up between requests is detected.
 type soakTest struct {
 	t        *testing.T
 	gateway  *harness.Gateway
 	projects map[string]*harness.Client // by project id
 }
 
-// TestSoak looks for responses that are mixed up, and for leaks.
+// TestSoak looks for mixed-up responses and resource leaks.
 func TestSoak(t *testing.T) {
 	if *soak == 0 {
 		t.Skip("takes long; run it with -soak 1h -timeout 2h -v")
@@ -59,7 +59,7 @@ func TestSoak(t *testing.T) {
 	kinds := []*struct {
 		name             string
 		send             func(id string) error
-		finished, failed atomic.Int64 // failed: with an error that was to be expected
+		finished, failed atomic.Int64 // failed counts expected errors only
 	}{
 		{name: "requests", send: s.request}, {name: "event streams", send: s.events}, {name: "WebSockets", send: s.webSocket},
 		{name: "aborted requests", send: s.abort}, {name: "locks", send: s.lock},
@@ -97,7 +97,7 @@ func TestSoak(t *testing.T) {
 	for _, kind := range kinds {
 		t.Logf("%s: %d, of which %d failed", kind.name, kind.finished.Load(), kind.failed.Load())
 		if kind.finished.Load() < 2*kind.failed.Load() {
-			t.Errorf("most %s failed", kind.name)
+			t.Errorf("most %s failed, want at least half to succeed", kind.name)
 		}
 	}
 	for _, c := range s.projects {
@@ -110,10 +110,10 @@ func TestSoak(t *testing.T) {
 	})
 }
 
-// errClean is an error that the client can tell from a complete response.
+// errClean marks an expected failure that the client can distinguish from a complete response.
 var errClean = errors.New("failed cleanly")
 
-// content returns a body that belongs to one request.
+// content returns a body that is unique to one request.
 func content(id string, size int) []byte {
 	return bytes.Repeat([]byte(id), size/len(id)+1)[:size]
 }
@@ -128,15 +128,15 @@ func randomSize() int {
 	return rand.IntN(4 << 10)
 }
 
-// respond is the upstream.
+// respond is the upstream's handler.
 func (s *soakTest) respond(w http.ResponseWriter, r *http.Request) {
 	id, behaviour := r.Header.Get(idHeader), r.Header.Get(behaviourHeader)
 	if client := s.projects[r.Header.Get("X-Volcano-Project-Id")]; client == nil || r.Header.Get(harness.AuthorizationHeader) != "Bearer "+client.Credential {
-		s.t.Errorf("request %s came with another identity", id)
+		s.t.Errorf("request %s reached the upstream with the wrong project or credential", id)
 	}
 	if behaviour != "early" {
 		if body, err := io.ReadAll(r.Body); err == nil && !bytes.Equal(body, content(id, len(body))) {
-			s.t.Errorf("request %s came with another body", id)
+			s.t.Errorf("request %s reached the upstream with the wrong body", id)
 		}
 	}
 	size, _ := strconv.Atoi(r.Header.Get(sizeHeader))
@@ -176,7 +176,7 @@ func (s *soakTest) respond(w http.ResponseWriter, r *http.Request) {
 	switch behaviour {
 	case "webSocket":
 		send("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
-		_, _ = io.Copy(conn, buffered) // until the client leaves
+		_, _ = io.Copy(conn, buffered) // until the client disconnects
 	case "slow":
 		send(head[:10], head[10:], string(body[:size/2]), string(body[size/2:]))
 	case "closes":
@@ -209,8 +209,8 @@ func (s *soakTest) new(method, id, behaviour string, body []byte) (*harness.Clie
 	return nil, nil, errors.New("no projects")
 }
 
-// request sends a request with one of the upstream's behaviours. Where that allows it, the response
-// must be complete.
+// request sends a request that triggers a random upstream behavior. The response must be complete unless the request is
+// one that may fail.
 func (s *soakTest) request(id string) error {
 	method := []string{http.MethodGet, http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut}[rand.IntN(5)]
 	behaviour := []string{"", "", "", "", "early", "slow", "closes", "resets", "invalid", "more"}[rand.IntN(10)]
@@ -220,7 +220,7 @@ func (s *soakTest) request(id string) error {
 	case method == http.MethodHead:
 		behaviour = []string{"", "body after HEAD"}[rand.IntN(2)]
 	case behaviour == "more":
-		size %= 4 << 10 // sent in one piece; no proxy could recognize what follows later
+		size %= 4 << 10 // sent in one piece; no proxy could detect extra bytes that arrive later
 	}
 	if method == http.MethodPost || method == http.MethodPut {
 		upload = content(id, randomSize())
@@ -233,7 +233,7 @@ func (s *soakTest) request(id string) error {
 		r.ContentLength = -1
 	}
 	r.Header.Set(sizeHeader, strconv.Itoa(size))
-	mayFail := behaviour == "resets" || behaviour == "invalid" || behaviour == "early" || upload != nil // whose connection may have closed
+	mayFail := behaviour == "resets" || behaviour == "invalid" || behaviour == "early" || upload != nil // an upload's connection may have been closed
 	response, err := client.HTTP.Do(r)
 	if err != nil {
 		return clean(err, mayFail)
@@ -263,7 +263,7 @@ func clean(err error, expected bool) error {
 	return err
 }
 
-// events reads an event stream. Some clients leave before its end.
+// events reads an event stream. Some clients disconnect before it ends.
 func (s *soakTest) events(id string) error {
 	client, r, err := s.new(http.MethodGet, id, "events", nil)
 	if err != nil {
@@ -273,19 +273,19 @@ func (s *soakTest) events(id string) error {
 	if err != nil {
 		return err
 	}
-	defer response.Body.Close() //nolint:errcheck // the client may leave early
+	defer response.Body.Close() //nolint:errcheck // the client may disconnect early
 	lines := bufio.NewReader(response.Body)
 	for n := range 5 + rand.IntN(6) {
 		line, err := lines.ReadString('\n')
 		if want := fmt.Sprintf("data: %s %d\n", id, n); err != nil || line != want {
-			return fmt.Errorf("got %q, want %q, %w", line, want, err)
+			return fmt.Errorf("reading an event: got %q, want %q (error: %w)", line, want, err)
 		}
 		_, _ = lines.ReadString('\n') // the empty line; the next read shows an error
 	}
 	return nil
 }
 
-// webSocket sends messages that the upstream sends back.
+// webSocket sends messages that the upstream echoes.
 func (s *soakTest) webSocket(id string) error {
 	client, r, err := s.new(http.MethodGet, id, "webSocket", nil)
 	if err != nil {
@@ -300,7 +300,7 @@ func (s *soakTest) webSocket(id string) error {
 	defer response.Body.Close() //nolint:errcheck // done
 	conn, ok := response.Body.(io.ReadWriter)
 	if !ok {
-		return clean(fmt.Errorf("status %d", response.StatusCode), response.StatusCode == http.StatusBadGateway) // the upstream closed a kept connection
+		return clean(fmt.Errorf("status %d", response.StatusCode), response.StatusCode == http.StatusBadGateway) // the upstream closed a keep-alive connection
 	}
 	for range rand.IntN(20) {
 		message := append([]byte{0x82, 126, 0x10, 0}, content(id, 0x1000)...)
@@ -309,13 +309,13 @@ func (s *soakTest) webSocket(id string) error {
 		}
 		echo := make([]byte, len(message))
 		if _, err := io.ReadFull(conn, echo); err != nil || !bytes.Equal(echo, message) {
-			return fmt.Errorf("got %.100q, %w", echo, err)
+			return fmt.Errorf("echo: got %.100q (error: %w), want the message that was sent", echo, err)
 		}
 	}
 	return nil
 }
 
-// abort leaves while it sends a request or receives the response.
+// abort disconnects while sending a request or receiving the response.
 func (s *soakTest) abort(id string) error {
 	_, r, err := s.new(http.MethodPost, id, []string{"", "slow", "early"}[rand.IntN(3)], content(id, 1<<20))
 	if err != nil {
@@ -324,15 +324,15 @@ func (s *soakTest) abort(id string) error {
 	r.Header.Set(sizeHeader, strconv.Itoa(1<<20))
 	ctx, cancel := context.WithTimeout(s.t.Context(), rand.N(20*time.Millisecond))
 	defer cancel()
-	// Not with the client's own connections: after an aborted request, Go may return its error for the
-	// next one too.
+	// Avoid the project client's connections: after an aborted request, Go may return the same error for the
+	// next request too.
 	response, err := http.DefaultClient.Do(r.WithContext(ctx))
 	if err != nil {
 		return nil // as intended
 	}
-	defer response.Body.Close() //nolint:errcheck // the client leaves
+	defer response.Body.Close() //nolint:errcheck // the client is disconnecting
 	if body, _ := io.ReadAll(response.Body); response.StatusCode == http.StatusOK && !bytes.HasPrefix(content(id, 1<<20), body) {
-		return fmt.Errorf("got %.100q", body)
+		return fmt.Errorf("response body: got %.100q, want a prefix of this request's content", body)
 	}
 	return nil
 }
@@ -343,7 +343,7 @@ func (s *soakTest) lock(id string) error {
 		owner := uuid.New()
 		for _, r := range []harness.Request{harness.Acquire(id, owner, 60), harness.Renew(id, owner, 60), harness.Release(id, owner)} {
 			if response, err := client.Send(r); err != nil || response.Status >= http.StatusBadRequest {
-				return fmt.Errorf("%v, %w", response, err)
+				return fmt.Errorf("lock request: got %v (error: %w), want a success", response, err)
 			}
 		}
 	}

@@ -25,8 +25,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 
-// TestScale_QuotasWithARemoteRedis starts a gateway 80 ms from a Redis that has today's usage of many customers. Every tenth
-// has exhausted its quota. Each customer then calls once, beginning before the gateway has loaded all quotas.
+// TestScale_QuotasWithARemoteRedis starts a gateway 80 ms from a Redis that holds today's usage for many
+// customers. Every tenth customer has exhausted its quota. Each customer then sends one request, starting
+// before the gateway has loaded all quotas.
 func TestScale_QuotasWithARemoteRedis(t *testing.T) {
 	testkit.Long(t)
 	const quota = 1000
@@ -63,7 +64,8 @@ routes: {/: {auth: required, cost: 1}}`, quota)),
 	g.Run()
 	c := newLoadClient(t, server{address: strings.TrimPrefix(g.URL, "http://")})
 
-	// The customers can fill their address's share of the connections, and the gateway then closes that address's idle ones.
+	// The customers can use up their address's connection share, and the gateway then closes that address's idle
+	// connections. So the worker connects from another address.
 	worker := g.Client(t, uuid.New()).From(net.IPv4(127, 0, 0, 2))
 
 	var firstFailure sync.Once
@@ -75,7 +77,9 @@ routes: {/: {auth: required, cost: 1}}`, quota)),
 				isRight = strings.Contains(fmt.Sprint(err), fmt.Sprint("status ", http.StatusTooManyRequests))
 			}
 			if !isRight {
-				firstFailure.Do(func() { t.Errorf("customer %d got the error %v, want 429 for every tenth, and otherwise none", i, err) })
+				firstFailure.Do(func() {
+					t.Errorf("customer %d: got error %v, want 429 for every tenth customer and no error otherwise", i, err)
+				})
 			}
 		})
 	})
@@ -88,8 +92,9 @@ routes: {/: {auth: required, cost: 1}}`, quota)),
 		customers, locks, time.Since(ended).Round(time.Second), peakMemory(t, g))
 }
 
-// TestScale_NewQuotasWithARemoteRedis gives many customers their first quota, and then other billing days, while they call.
-// Three more customers never call. Each has used 90% of the quota on one of the last days, so each step adds one alert.
+// TestScale_NewQuotasWithARemoteRedis gives many customers their first quota and then changes billing days, all under
+// load. Three more customers send nothing. They used 90% of the quota today, yesterday and the day before respectively, so
+// each step adds one alert.
 func TestScale_NewQuotasWithARemoteRedis(t *testing.T) {
 	testkit.Long(t)
 	testkit.AvoidMidnight(sized(2*time.Minute, 10*time.Minute))
@@ -132,7 +137,7 @@ func TestScale_NewQuotasWithARemoteRedis(t *testing.T) {
 	untilNearLimits(t, g, "a billing day from the registry", 3)
 }
 
-// keepCalling sends requests of random customers, all of which have to succeed.
+// keepCalling sends requests as random customers until stop is called. All of them must succeed.
 func keepCalling(t *testing.T, g *harness.Gateway, keys []string, perSecond int) (stop func()) {
 	c := newLoadClient(t, server{address: strings.TrimPrefix(g.URL, "http://")})
 	var isOver atomic.Bool
@@ -154,7 +159,7 @@ func keepCalling(t *testing.T, g *harness.Gateway, keys []string, perSecond int)
 	}
 }
 
-// untilNearLimits waits for a number of projects in the metric of the 80% alert. It allows time for several scans.
+// untilNearLimits waits until the metric behind the 80% alert lists want projects. It allows time for several scans.
 func untilNearLimits(t *testing.T, g *harness.Gateway, after string, want int) {
 	t.Helper()
 	for began := time.Now(); ; time.Sleep(time.Second) {

@@ -31,7 +31,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// TestScale_UsageOfManyCallers uses a Redis of 30 MB that hides its limit, and evicts leases beyond it.
+// TestScale_UsageOfManyCallers uses a Redis that hides its 30 MB memory limit and would evict leases if
+// usage data exceeded it.
 func TestScale_UsageOfManyCallers(t *testing.T) {
 	testkit.Long(t)
 	const projects, regularShare = 200, 25
@@ -52,7 +53,7 @@ func TestScale_UsageOfManyCallers(t *testing.T) {
 	}
 
 	deadline, hasDeadline := t.Deadline()
-	hasTime := func() bool { return !hasDeadline || time.Until(deadline) > 30*time.Second } // for the figures
+	hasTime := func() bool { return !hasDeadline || time.Until(deadline) > 30*time.Second } // leave time to check and log the results
 	var next, sent atomic.Int64
 	var senders sync.WaitGroup
 	for i := range 32 {
@@ -60,7 +61,7 @@ func TestScale_UsageOfManyCallers(t *testing.T) {
 			client := fasthttp.HostClient{Addr: strings.TrimPrefix(gateways[i%2].URL, "http://")}
 			for n := next.Add(1); n <= callers && hasTime(); n = next.Add(1) {
 				key := keys[n%projects]
-				visitAs(t, &client, key, netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)}).String()) //nolint:gosec // its bytes
+				visitAs(t, &client, key, netip.AddrFrom4([4]byte{10, byte(n >> 16), byte(n >> 8), byte(n)}).String()) //nolint:gosec // truncation is intended
 				sent.Add(1)
 				if n/projects%regularShare == 0 {
 					sent.Add(1)
@@ -70,7 +71,7 @@ func TestScale_UsageOfManyCallers(t *testing.T) {
 		})
 	}
 	senders.Wait()
-	fixture.UntilUsageHas(t, gateways[0], sent.Load()+projects) // with the acquires
+	fixture.UntilUsageHas(t, gateways[0], sent.Load()+projects) // including the acquires
 
 	if total := fixture.UsageTotal(t, gateways[0], "--since", "2d", "--by", "day"); total.Requests != sent.Load() || next.Load() < callers {
 		t.Errorf("usage has %d of %d requests, from about %d callers", total.Requests, sent.Load(), next.Load())
@@ -84,7 +85,7 @@ func TestScale_UsageOfManyCallers(t *testing.T) {
 	}
 	info := redis.Client(t).InfoMap(t.Context())
 	if evicted := info.Item("Stats", "evicted_keys"); evicted != "0" {
-		t.Errorf("Redis has evicted %s keys", evicted)
+		t.Errorf("Redis evicted %s keys, want none", evicted)
 	}
 	t.Logf("Redis used at most %s, the gateways %.0f and %.0f MiB; a regular caller has %d of its %d requests",
 		info.Item("Memory", "used_memory_peak_human"), peakMemory(t, gateways[0]), peakMemory(t, gateways[1]),
@@ -99,11 +100,11 @@ func visitAs(t *testing.T, client *fasthttp.HostClient, key, address string) {
 	request.Header.Set(harness.AuthorizationHeader, "Bearer "+key)
 	request.Header.Set("X-Forwarded-For", address)
 	if err := client.Do(request, response); err != nil || response.StatusCode() != http.StatusNoContent {
-		t.Errorf("status %d: %v", response.StatusCode(), err)
+		t.Errorf("visitor's request: got status %d (error: %v), want 204", response.StatusCode(), err)
 	}
 }
 
-// TestScale_MonthOfManyProjects prints how long it takes to read a month, and how long locks take meanwhile.
+// TestScale_MonthOfManyProjects prints how long it takes to read a month of usage, and the lock latency meanwhile.
 func TestScale_MonthOfManyProjects(t *testing.T) {
 	testkit.Long(t)
 	for name, open := range map[string]func(*testing.T) (string, audit.Keeper){
@@ -129,8 +130,8 @@ func TestScale_MonthOfManyProjects(t *testing.T) {
 				}{
 					{"idle", func() { time.Sleep(time.Second) }},
 					{"writing", func() { fillDays(t, keeper, month.Start(), month.End(), projects) }},
-					{"reading by project", func() { wantLines(t, g, query, projects) }},
-					{"reading by day", func() { wantLines(t, g, query+"&by=day", projects*month.End().Add(-time.Hour).Day()) }},
+					{"reading by project", func() { wantRows(t, g, query, projects) }},
+					{"reading by day", func() { wantRows(t, g, query+"&by=day", projects*month.End().Add(-time.Hour).Day()) }},
 				} {
 					t.Logf("%-18s %s", step.name, timeWithLocks(t, g.Client(t, locker), step.do))
 				}
@@ -139,7 +140,7 @@ func TestScale_MonthOfManyProjects(t *testing.T) {
 	}
 }
 
-// TestCompareBackup prints how long store copy takes for all the days that usage keeps.
+// TestCompareBackup prints how long `gateway store copy` takes for a full retention period of daily usage.
 func TestCompareBackup(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -171,13 +172,13 @@ func fillDays(t *testing.T, keeper audit.Keeper, since, until time.Time, project
 	}
 }
 
-func wantLines(t *testing.T, g *harness.Gateway, query string, rows int) {
+func wantRows(t *testing.T, g *harness.Gateway, query string, rows int) {
 	if status, body := g.AdminGet(query); status != http.StatusOK || strings.Count(body, "project_id") != rows {
-		t.Errorf("status %d, and %d rows instead of %d: %.200s", status, strings.Count(body, "project_id"), rows, body)
+		t.Errorf("usage query: got status %d and %d rows, want 200 and %d rows: %.200s", status, strings.Count(body, "project_id"), rows, body)
 	}
 }
 
-// timeWithLocks says how long do takes, and how long lock requests take meanwhile.
+// timeWithLocks returns a summary of how long do takes and of the lock latency while it runs.
 func timeWithLocks(t *testing.T, c *harness.Client, do func()) string {
 	var (
 		done    atomic.Bool
@@ -188,7 +189,7 @@ func timeWithLocks(t *testing.T, c *harness.Client, do func()) string {
 		for ; !done.Load() || len(times) == 0; time.Sleep(5 * time.Millisecond) {
 			got, err := c.Send(harness.Acquire(uuid.NewString(), uuid.New(), 5))
 			if err != nil || got.Status != http.StatusCreated {
-				t.Errorf("a lock was refused: %v %v", got, err)
+				t.Errorf("acquire: got %v (error: %v), want status 201", got, err)
 			}
 			times = append(times, got.Received.Sub(got.Sent).Round(100*time.Microsecond))
 		}

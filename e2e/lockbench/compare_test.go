@@ -1,5 +1,5 @@
-// Package lockbench measures the locks of a built gateway on each store, beside etcd. It's a module of its
-// own, so that no other test has to download etcd. `make compare-locks` runs it, on Linux.
+// Package lockbench benchmarks a built gateway's locks on each store and compares them with etcd. It's a separate module
+// so that no other test has to download etcd. Run it on Linux with `make compare-locks`.
 package lockbench
 
 import (
@@ -18,7 +18,7 @@ var (
 	turn    = flag.Duration("turn", 250*time.Millisecond, "length of a turn")
 )
 
-// layout says how clients reach a store.
+// layout describes how clients reach a store.
 type layout struct {
 	gateways int
 	projects int           // 0 means one
@@ -32,7 +32,7 @@ type workload struct {
 	turn   time.Duration
 }
 
-// contender is a running store.
+// contender is a running lock service to be compared with the others.
 type contender struct {
 	name    string
 	connect func(*testing.T, layout) service
@@ -99,8 +99,8 @@ func connectAll(t *testing.T, contenders []contender, l layout) (services []serv
 	return services
 }
 
-// printTable lets the services take many short turns, because the speed of a machine changes within seconds. Each rate
-// is compared with that of the first service in the same round.
+// printTable measures the services in many short turns, because a machine's speed varies within seconds. Each rate is
+// compared with the first service's rate in the same round.
 func printTable(t *testing.T, title string, services []service, w workload) {
 	for _, s := range services {
 		s.measure(t, w.work, *turn) // opens connections
@@ -118,7 +118,7 @@ func printTable(t *testing.T, title string, services []service, w workload) {
 	fmt.Println()
 }
 
-// printRow prints the median rate and ratio. Latency and CPU time are those of all turns together.
+// printRow prints the median rate and ratio. Latency and CPU time are aggregated over all turns.
 func printRow(name string, turns, base []result) {
 	var rates, ratios, latencies []float64
 	var gatewayCPU, storeCPU float64

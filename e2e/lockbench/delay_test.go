@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// delayed returns an address at which requests take longer to reach a server. As on a long cable, many can
-// be under way at once.
+// delayed returns an address that forwards requests to addr after a delay. As on a real long-distance link, many requests
+// can be in flight concurrently.
 func delayed(t *testing.T, addr string, delay time.Duration) string {
 	if delay == 0 {
 		return addr
@@ -35,7 +35,7 @@ func relay(client net.Conn, addr string, delay time.Duration) {
 	if err != nil {
 		return
 	}
-	requests := make(cable, 1024)
+	requests := make(delayQueue, 1024)
 	go func() {
 		_, _ = io.Copy(requests, client)
 		close(requests)
@@ -50,14 +50,14 @@ func relay(client net.Conn, addr string, delay time.Duration) {
 	_, _ = io.Copy(client, server)
 }
 
-type cable chan packet
+type delayQueue chan packet
 
 type packet struct {
 	data []byte
 	sent time.Time
 }
 
-func (c cable) Write(data []byte) (int, error) {
+func (c delayQueue) Write(data []byte) (int, error) {
 	c <- packet{bytes.Clone(data), time.Now()}
 	return len(data), nil
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// behind returns the store behind gateways with these settings. By default they write the audit log, but keep its
-// history in memory.
+// behind returns a contender that puts the store behind gateways with these settings. By default they write the audit log,
+// but keep the history in memory.
 func (s lockStore) behind(name string, settings ...string) contender {
 	return s.behindBinary(name, *binary, settings...)
 }
@@ -30,7 +30,7 @@ func (s lockStore) behindBinary(name, path string, settings ...string) contender
 	}}
 }
 
-// gateways share one store.
+// gateways is a group of gateways that share one store.
 type gateways struct {
 	hosts          []*fasthttp.HostClient
 	pids           []int
@@ -76,7 +76,7 @@ func launch(t *testing.T, cmd *exec.Cmd) (pid int) {
 	return cmd.Process.Pid
 }
 
-// locker returns a function that takes locks with a TTL in seconds, and a Prefer header.
+// locker returns a function that acquires locks with the given TTL in seconds and Prefer header.
 func (g gateways) locker(ttl int, prefer string) lockFunc {
 	body := fmt.Sprintf(`{"ttl_seconds":%d}`, ttl)
 	return func(client int, key string) (func() error, error) {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// TestHistoryCost compares gateways with the history in memory and in the store. The history is written up to a
-// second late, so each turn starts with load that isn't measured.
+// TestHistoryCost compares keeping the history in memory with keeping it in the store. History writes lag by up to a
+// second, so each turn starts with an unmeasured warm-up.
 func TestHistoryCost(t *testing.T) {
 	steady := func(s service) result {
 		s.measure(t, ownLocks, 1200*time.Millisecond)

@@ -21,10 +21,10 @@ type service struct {
 	gateways, stores []int // process ids
 }
 
-// lockFunc takes a lock, or fails. So a refusal never counts as a pair.
+// lockFunc acquires a lock or returns an error, so a refusal never counts as a lock/unlock pair.
 type lockFunc func(client int, key string) (unlock func() error, err error)
 
-// work takes the lock of a client's nth pair.
+// work acquires the lock for a client's nth lock/unlock pair.
 type work func(s service, client, n int) (unlock func() error, err error)
 
 func ownLocks(s service, client, n int) (func() error, error) {
@@ -33,14 +33,14 @@ func ownLocks(s service, client, n int) (func() error, error) {
 
 func oneLock(s service, client, _ int) (func() error, error) { return s.wait(client, "contended") }
 
-// result is that of one turn. Times are seconds per pair.
+// result is the outcome of one turn. Times are in seconds per lock/unlock pair.
 type result struct {
 	rate                 float64
 	latencies            []float64
 	gatewayCPU, storeCPU float64
 }
 
-// measure lets all clients lock and unlock as fast as they can.
+// measure has all clients lock and unlock as fast as they can.
 func (s service) measure(t *testing.T, w work, length time.Duration) result {
 	latencies := make([][]float64, clients)
 	gatewayCPU, storeCPU, start := cpuSeconds(t, s.gateways), cpuSeconds(t, s.stores), time.Now()
@@ -66,7 +66,7 @@ func (s service) measure(t *testing.T, w work, length time.Duration) result {
 	}
 }
 
-// hold takes more locks, and keeps them.
+// hold acquires the given number of additional locks and never releases them.
 func (s service) hold(t *testing.T, locks int) {
 	s.eachClient(t, func(client int) (err error) {
 		for i := client; i < locks && err == nil; i += clients {
