@@ -11,9 +11,9 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// TestCustomers_PathOfTheManual runs all commands of docs/customers.md in one shell, with other ports. The page
-// starts its own Redis and API.
-func TestCustomers_PathOfTheManual(t *testing.T) {
+// TestCustomers_ManualWalkthrough runs all commands in docs/customers.md in one shell, on free ports. The page starts its
+// own Redis and API.
+func TestCustomers_ManualWalkthrough(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"redis-server", "psql", "python3", "openssl", "curl"} {
 		testkit.Program(t, name)
@@ -28,14 +28,14 @@ func TestCustomers_PathOfTheManual(t *testing.T) {
 	harness.RunShell(t, withChecks(t, script, 30), "GATEWAY_STORE_TIMEOUT=20s")
 }
 
-// withChecks turns each comment beside a command into a check that the command prints it. Usage, the audit history and
-// the list of keys may need some seconds. So may a command after a sleep, which is repeated instead of the sleep.
-// Everything else has to be right at once.
+// withChecks turns each trailing comment in a script into a check that the command prints that text. Usage, the audit
+// history and the key list can lag by a few seconds, so those commands are retried. A command after a sleep is also
+// retried, and the sleep is dropped. Everything else must be right on the first try.
 func withChecks(t *testing.T, script string, atLeast int) string {
 	t.Helper()
 	checks := regexp.MustCompile(`(?m)^( *\S.*?) +# (.*)$`)
 	if n := len(checks.FindAllString(script, -1)); n < atLeast {
-		t.Fatalf("only %d commands say what they print, want %d or more", n, atLeast)
+		t.Fatalf("only %d commands have a comment with their output, want at least %d", n, atLeast)
 	}
 
 	late := regexp.MustCompile(`(?m)^(?:sleep \d+\n(.*?)|(gateway (?:usage|audit|key list|project show) .*?)) +# (.*)$`)

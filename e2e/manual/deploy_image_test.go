@@ -66,11 +66,11 @@ func buildLikeDockerfile(t *testing.T, output string) {
 	t.Helper()
 	build := regexp.MustCompile(`(?m)^RUN (.* go build .*)$`).FindStringSubmatch(harness.ReadFile(t, "../../Dockerfile"))
 	if build == nil {
-		t.Fatal("the Dockerfile builds nothing")
+		t.Fatal("the Dockerfile has no RUN line with go build")
 	}
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", strings.Replace(build[1], "/out/gateway", output, 1)) //nolint:gosec // from our Dockerfile
 	cmd.Dir = "../.."
 	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
+		t.Fatalf("the Dockerfile's build command failed: %v\n%s", err, out)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-func TestEdge_PoliciesOfTheManualAreSound(t *testing.T) {
+func TestEdge_DocumentedPoliciesPassStrictCheck(t *testing.T) {
 	t.Parallel()
 	policies := fixture.CodeBlocks(t, "../../docs/edge.md", "yaml")
 	open := []string{"none", "/webhooks", "GET /posts/*"}
@@ -20,7 +20,7 @@ func TestEdge_PoliciesOfTheManualAreSound(t *testing.T) {
 		path := harness.WriteFile(t, "policy.yaml", text)
 		r := harness.Call(t, harness.Settings{"GATEWAY_UPSTREAM": "http://127.0.0.1:3000"}, "", "policy", "check", "--strict", path)
 		if r.Code != 0 || !strings.HasSuffix(r.Stdout, "public paths: "+open[i]+"\n") {
-			t.Errorf("checked the page's policy %d, and got %+v, want a valid one that opens %s", i+1, r, open[i])
+			t.Errorf("checking the page's policy %d: got %+v, want a valid policy with public paths %s", i+1, r, open[i])
 		}
 	}
 }

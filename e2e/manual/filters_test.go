@@ -19,11 +19,11 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// The example has a test of its hooks. This one is about the whole program.
+// The example has its own test for its hooks. This test covers the whole program.
 func TestExamples_Filters(t *testing.T) {
 	t.Parallel()
 	address := redistest.FreeAddr(t)
-	_, port, _ := net.SplitHostPort(redistest.FreeAddr(t)) // it's valid
+	_, port, _ := net.SplitHostPort(redistest.FreeAddr(t)) // the address is always valid
 	policy := harness.WriteFile(t, "policy.yaml", strings.ReplaceAll(harness.ReadFile(t, "../../examples/filters/policy.yaml"), "3001", port))
 
 	g := harness.New(t, nil)
@@ -68,22 +68,22 @@ func TestExamples_Filters(t *testing.T) {
 	visit("400", "GET /ADMIN", "")
 	worker.UntilDecided(harness.Acquire("key", uuid.New(), 60)).Granted(http.StatusCreated)
 
-	// These would fail if they called Start, because its port is in use.
+	// These commands would fail if they called Start, because the port that it listens on is in use.
 	for args, want := range map[string]string{
 		"version": ", in github.com/project-locks/gateway/examples ", "check": "filters: helmet, recent-login, team",
 		"health": "", "run job -- echo held": "held",
 	} {
 		if out := fixture.StartExample(t, worker, "", gateway+args).WantSuccess(); !strings.Contains(out, want) {
-			t.Errorf("%s has printed %q, want %q in it", args, out, want)
+			t.Errorf("%s printed %q, want it to contain %q", args, out, want)
 		}
 	}
 
 	harness.Rewrite(t, secretFile, rand.Text()+rand.Text())
-	program.UntilPrinted("keys loaded", 4) // by the gateway and by the hook, each for the second time
+	program.UntilPrinted("keys loaded", 4) // the gateway and the hook each log it at startup and again now
 	visit("200 SAMEORIGIN an order", "GET /orders", "")
 
 	program.Signal(syscall.SIGTERM)
 	if out := program.WantSuccess(); !strings.Contains(out, `"reason":"filter recent-login: This path`) || strings.Contains(out, "policy.yaml:") {
-		t.Errorf("want an audit line for the refusal, and no warning about the policy, but the program has printed: %s", out)
+		t.Errorf("the program printed %s, want an audit line for the refusal and no policy warning", out)
 	}
 }

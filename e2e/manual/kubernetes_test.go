@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// manifest has the fields of all kinds of resources that the tests look at.
+// manifest holds the fields that the tests check, for all resource kinds.
 type manifest struct {
 	Data map[string]string
 	Spec struct {
@@ -33,10 +33,10 @@ type manifest struct {
 	}
 }
 
-// kustomize builds a folder of deploy/ as `kubectl apply -k` does. The keys are like "Service gateway".
-func kustomize(t *testing.T, folder string) map[string]manifest {
+// kustomize builds a directory under deploy/ as `kubectl apply -k` does. The map's keys look like "Service gateway".
+func kustomize(t *testing.T, dir string) map[string]manifest {
 	t.Helper()
-	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../../deploy/"+folder)
+	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../../deploy/"+dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,18 +65,18 @@ func TestKubernetes_EveryBuildIsSafe(t *testing.T) {
 	files, _ := filepath.Glob("../../deploy/*/kustomization.yaml")
 	var edges []string
 	for _, file := range files {
-		folder := filepath.Base(filepath.Dir(file))
-		t.Run(folder, func(t *testing.T) {
-			manifests := kustomize(t, folder)
+		dir := filepath.Base(filepath.Dir(file))
+		t.Run(dir, func(t *testing.T) {
+			manifests := kustomize(t, dir)
 			checkAdminPortIsClosed(t, manifests["NetworkPolicy gateway"])
 			if manifests["Deployment gateway"].environment()["GATEWAY_UPSTREAM"] != "" {
-				edges = append(edges, folder)
+				edges = append(edges, dir)
 				checkEdge(t, manifests)
 			}
 		})
 	}
 	if len(edges) < 2 {
-		t.Errorf("only %v have an upstream", edges)
+		t.Errorf("builds with an upstream: got %v, want at least 2", edges)
 	}
 }
 
@@ -102,10 +102,10 @@ func checkEdge(t *testing.T, manifests map[string]manifest) {
 		t.Errorf("paths that the policy doesn't list aren't denied:\n%s", policy)
 	}
 	if ports := manifests["Service gateway"].Spec.Ports; len(ports) != 1 || ports[0].Port != 443 {
-		t.Errorf("ports %v", ports)
+		t.Errorf("the Service's ports: got %v, want only 443", ports)
 	}
 	if trusted := environment["GATEWAY_TRUSTED_PROXIES"]; trusted != "" {
-		t.Errorf("%s is trusted, but a load balancer that passes TLS on can't set X-Forwarded-For", trusted)
+		t.Errorf("%s is trusted, but a load balancer that passes TLS through can't set X-Forwarded-For", trusted)
 	}
 
 	pair := certtest.Valid(t)
@@ -116,7 +116,7 @@ func checkEdge(t *testing.T, manifests map[string]manifest) {
 		"GATEWAY_STORE":           "redis://redis:6379",
 	} {
 		if _, set := environment[name]; !set {
-			t.Errorf("%s is missing", name)
+			t.Errorf("the Deployment doesn't set %s", name)
 		}
 		environment[name] = path
 	}
@@ -129,7 +129,7 @@ func checkEdge(t *testing.T, manifests map[string]manifest) {
 		t.Errorf("check --strict would fail: %q", warnings)
 	}
 	if r := harness.Call(t, environment, "", "policy", "check", settings.PolicyFile); !strings.Contains(r.Stdout, "public paths: none") {
-		t.Errorf("%+v", r)
+		t.Errorf("gateway policy check: got %+v, want no public paths", r)
 	}
 }
 

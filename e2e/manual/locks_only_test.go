@@ -14,8 +14,8 @@ import (
 
 const locksOnlyPage = "../../docs/locks-only.md"
 
-// afterLocksOnly checks what the page says about the result. Two machines run the crontab as cron does: in sh, with only
-// the crontab's variables. Then the first gateway dies while a worker holds a lock for longer than its TTL.
+// afterLocksOnly checks the page's claims about the finished setup. Two machines run the crontab as cron does: in sh, with
+// only the crontab's variables. Then the first gateway is killed while a worker holds a lock for longer than its TTL.
 const afterLocksOnly = `
 cron() { env -i $(grep '^[A-Z_]*=' crontab.txt) /bin/sh -c "$(sed -n 's/^0 2 \* \* \* *//p' crontab.txt)"; }
 cron > machine-1 2>&1 & MACHINE=$!
@@ -27,12 +27,12 @@ until gateway jobs | grep 'nightly-report.* ok '; do sleep 0.3; done
 gateway run import --ttl 15s -- sh -c "kill -9 $FIRST; sleep 16; echo 'the worker has kept its lock'"
 `
 
-// TestLocksOnly_PageOfTheManual runs all commands of docs/locks-only.md in one shell, with other ports.
-func TestLocksOnly_PageOfTheManual(t *testing.T) {
+// TestLocksOnly_ManualWalkthrough runs all commands in docs/locks-only.md in one shell, on free ports.
+func TestLocksOnly_ManualWalkthrough(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	public, admin := redistest.FreeAddr(t), redistest.FreeAddr(t)
-	replacements := slices.Clone(asAPerson)
+	replacements := slices.Clone(manualSteps)
 	for port, address := range map[string]string{
 		"8080": public, "9090": admin, "8081": redistest.FreeAddr(t), "9091": redistest.FreeAddr(t),
 		"8000": redistest.FreeAddr(t), "6380": redistest.FreeAddr(t),
@@ -46,7 +46,7 @@ func TestLocksOnly_PageOfTheManual(t *testing.T) {
 
 	for _, want := range []string{"I hold the lock, with the token 1", "cron mails: [writing the report]\n", "the worker has kept its lock\n"} {
 		if !strings.Contains(out, want) {
-			t.Errorf("%q is missing in:\n%s", want, out)
+			t.Errorf("%q is missing from the output:\n%s", want, out)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 // Package manual runs what users copy: the recipes of the README and the docs, the examples, and the deployment files.
 //
-// make test-all runs it without the race detector, because other suites take the same paths through the gateway.
+// make test-all runs it without the race detector, because other suites cover the same code paths in the gateway.
 package manual
 
 import (

@@ -20,13 +20,13 @@ import (
 
 const movingInPage = "../../docs/moving-in.md"
 
-// The keys of an app's customers, in the format of Django REST framework.
+// The API keys of an app's customers, in Django REST framework's format.
 var (
 	activeKey   = strings.Repeat("1a", 20)
 	inactiveKey = strings.Repeat("2b", 20)
 )
 
-// appTables has the columns of Django REST framework's tables that the page's query reads.
+// appTables creates Django REST framework's tables, with only the columns that the page's query reads.
 var appTables = fmt.Sprintf(`
 CREATE TABLE auth_user (id integer, is_active boolean);
 CREATE TABLE authtoken_token (key varchar(40), user_id integer);
@@ -34,7 +34,7 @@ INSERT INTO auth_user VALUES (1, true), (2, false);
 INSERT INTO authtoken_token VALUES ('%s', 1), ('%s', 2);
 GRANT SELECT ON auth_user, authtoken_token TO PUBLIC`, activeKey, inactiveKey)
 
-// rehearsal stands for the traffic that nginx mirrors, and for the look at its refusals.
+// rehearsal simulates the traffic that nginx would mirror, then looks for the refusal in the audit history.
 var rehearsal = fmt.Sprintf(`
 status() { curl --silent --output /dev/null --write-out '%%{http_code}' "$LOCKS_URL$1" -H "Authorization: Token $2"; }
 test $(status /orders/ %[1]s) = 200
@@ -44,8 +44,8 @@ until gateway audit --status 4xx | grep /inactive/; do sleep 0.2; done
 kill $DEV; wait $DEV
 `, activeKey, inactiveKey)
 
-// TestMovingIn_PathOfTheManual runs all commands of docs/moving-in.md in one shell, with other ports.
-func TestMovingIn_PathOfTheManual(t *testing.T) {
+// TestMovingIn_ManualWalkthrough runs all commands in docs/moving-in.md in one shell, on free ports.
+func TestMovingIn_ManualWalkthrough(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)
 	app := server.NewDatabase(t)
@@ -87,8 +87,8 @@ func TestMovingIn_PathOfTheManual(t *testing.T) {
 	}
 }
 
-// TestMovingIn_NginxOfTheManual runs the configuration of steps 4 and 5 while the first gateway is down.
-func TestMovingIn_NginxOfTheManual(t *testing.T) {
+// TestMovingIn_DocumentedNginxConfig runs the nginx configuration from steps 4 and 5 while the first gateway is down.
+func TestMovingIn_DocumentedNginxConfig(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -37,7 +37,7 @@ func (a *apiCheck) registry(t *testing.T) {
 	unchanged := manager.Do(later)
 	a.checkResponse("expireKey", unchanged, 200)
 	if !strings.Contains(unchanged.Body, `"warnings"`) {
-		t.Errorf("a later expiry got %s, want warnings", unchanged.Body)
+		t.Errorf("postponing a key's expiry: got %s, want warnings", unchanged.Body)
 	}
 
 	for _, name := range []string{
@@ -68,7 +68,7 @@ func (a *apiCheck) registryErrors(t *testing.T) {
 		a.send(g.ClientWith(t, ""), name, r, 401)
 		a.send(g.Client(t, uuid.New()), name, r, 403)
 		a.send(manager, name, harness.Request{Method: http.MethodOptions, Path: r.Path}, 405)
-		if strings.HasPrefix(r.Path, "/registry/projects/") { // these name the manager's own project
+		if strings.HasPrefix(r.Path, "/registry/projects/") { // these calls target the manager's own project
 			a.send(manager, name, r, 409)
 		}
 		if r.Body != "" {
@@ -77,7 +77,7 @@ func (a *apiCheck) registryErrors(t *testing.T) {
 		}
 	}
 
-	// Only 0.6.0 registers two names that look alike.
+	// Insert two lookalike names directly, because only a 0.6.0 gateway would register them.
 	database.Exec(t, `INSERT INTO gateway_registry.changes
 		SELECT n, gen_random_uuid(), now(), '', '', gen_random_uuid(), '', json_build_object('name', 'a' || repeat(' ', n) || 'b')
 		FROM generate_series(1, 2) AS n`)

@@ -19,7 +19,7 @@ var varying = regexp.MustCompile(strings.Join([]string{
 	`curl/[\d.]+`,
 }, "|"))
 
-// wantShownOutput compares an output with the blocks of text in sections.
+// wantShownOutput checks that got matches the text code blocks in the given sections.
 func wantShownOutput(t *testing.T, got string, sections ...string) {
 	t.Helper()
 	var blocks []string
@@ -32,8 +32,8 @@ func wantShownOutput(t *testing.T, got string, sections ...string) {
 	}
 }
 
-// matchesShown reports whether an output is the one that a page shows. There, "…" stands for the omitted part of a line,
-// or for whole lines if it's alone on its line. "host-1" stands for the name of any machine or gateway.
+// matchesShown reports whether got matches the output shown on a page. In shown, "…" matches any part of a line, or one or
+// more whole lines if it's alone on its line. "host-1" matches any machine or gateway name.
 func matchesShown(got, shown string) bool {
 	wildcards := strings.NewReplacer("…", ".*", "host-1", `\S+`)
 
@@ -48,7 +48,7 @@ func matchesShown(got, shown string) bool {
 	return regexp.MustCompile("^" + pattern.String() + "$").MatchString(normalizeOutput(got))
 }
 
-// normalizeOutput replaces the varying parts, and removes the padding of columns, which depends on them.
+// normalizeOutput replaces the varying parts, and removes the column padding, which depends on them.
 func normalizeOutput(output string) string {
 	var normal strings.Builder
 	for line := range strings.Lines(varying.ReplaceAllString(output, "#")) {

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// printedSchema returns a function that checks a policy with the output of gateway policy schema.
+// printedSchema returns a function that validates a policy against the output of `gateway policy schema`.
 func printedSchema(t *testing.T) (check func(text string) error) {
 	t.Helper()
 	printed, err := jsonschema.UnmarshalJSON(strings.NewReader(harness.Call(t, nil, "", "policy", "schema").Stdout))
@@ -47,14 +47,14 @@ func printedSchema(t *testing.T) (check func(text string) error) {
 	}
 }
 
-// embeddedYAML finds the code blocks of a page, the files that its commands write, and the policy in a ConfigMap.
+// embeddedYAML matches a page's YAML code blocks, the YAML files that its commands write, and the policy in a ConfigMap.
 var embeddedYAML = []*regexp.Regexp{
 	regexp.MustCompile("(?ms)^ *```yaml\n(.*?)^ *```"),
 	regexp.MustCompile(`(?ms)\.yaml <<'?END'?\n(.*?)^END$`),
 	regexp.MustCompile(`(?m)^  policy\.yaml: \|\n((?:    .*\n|\n)+)`),
 }
 
-func TestPolicySchema_AcceptsThePoliciesOfTheManualAndTheExamples(t *testing.T) {
+func TestPolicySchema_AcceptsPoliciesInManualAndExamples(t *testing.T) {
 	t.Parallel()
 	check := printedSchema(t)
 	paths, err := exec.CommandContext(t.Context(), "git", "ls-files", "../../*.md", "../../*.yaml").Output()
@@ -86,7 +86,7 @@ func TestPolicySchema_AcceptsThePoliciesOfTheManualAndTheExamples(t *testing.T) 
 	}
 }
 
-func TestPolicySchema_AgreesWithTheParserAtTheEdges(t *testing.T) {
+func TestPolicySchema_AgreesWithParserOnEdgeCases(t *testing.T) {
 	t.Parallel()
 	check := printedSchema(t)
 	inProject := "projects: {6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11: "
@@ -131,7 +131,7 @@ func TestPolicySchema_AgreesWithTheParserAtTheEdges(t *testing.T) {
 	} {
 		_, parserErr := policy.Parse("policy.yaml", []byte(text))
 		if schemaErr := check(text); (parserErr == nil) != isValid || (schemaErr == nil) != isValid {
-			t.Errorf("%q should be valid: %t\nthe parser says: %v\nthe schema says: %v", text, isValid, parserErr, schemaErr)
+			t.Errorf("%q: want valid = %t\nparser error: %v\nschema error: %v", text, isValid, parserErr, schemaErr)
 		}
 	}
 }

@@ -26,8 +26,9 @@ func withFreePorts(t *testing.T, script string, ports ...string) string {
 	return script
 }
 
-// asAPerson has what a person does without being told, by the command after which they do it.
-var asAPerson = []string{
+// manualSteps holds replacement pairs for strings.NewReplacer. Each adds something that a reader would do after a command
+// without being told, like waiting for a server to start.
+var manualSteps = []string{
 	"gateway dev\n", "gateway dev & until [ -s gateway-data/env ]; do kill -0 $!; sleep 0.1; done; kill $!; wait $!\n",
 	"> redis.log &\n", "> redis.log &\nuntil grep -q 'Ready to accept' redis.log; do kill -0 $!; sleep 0.1; done\n",
 	"2> gateway-1.log &\n", "2> gateway-1.log & FIRST=$!\n",
@@ -37,9 +38,9 @@ var asAPerson = []string{
 	"timeout connect 5s\n", "timeout connect 5s\n  timeout check 20s\n",
 }
 
-// afterThePath checks what the page says about the result. The revoked key has to fail at both gateways. Then the
-// first one stops while a worker sends requests.
-const afterThePath = `
+// afterWalkthrough checks the page's claims about the finished setup. The revoked key must fail at both gateways. Then the
+// first gateway shuts down while a worker sends requests.
+const afterWalkthrough = `
 status() { curl --silent --cacert cert.pem --output /dev/null --write-out '%{http_code} ' "$LOCKS_URL$1" -H "Authorization: Bearer $2"; }
 echo "worker's key: $(status /orders "$LOCKS_KEY")"
 until [ "$(status /orders "$API_KEY"; status /orders "$API_KEY")" = '401 401 ' ]; do sleep 0.3; done
@@ -52,8 +53,8 @@ until gateway usage --csv | grep shop; do sleep 0.3; done
 gateway audit --project shop --path /orders --status 200 --json
 `
 
-// afterTheRegistry registers a customer through the load balancer. It needs a manager's key in MANAGER_KEY.
-const afterTheRegistry = `
+// afterRegistrySetup registers a customer through the load balancer. It needs a manager's key in MANAGER_KEY.
+const afterRegistrySetup = `
 manage() { SSL_CERT_FILE=cert.pem LOCKS_KEY=$MANAGER_KEY gateway "$@"; }
 manage project add acme plan=free
 test "$(status /orders/1 "$(manage key issue acme --permissions orders)")" = '200 '
@@ -69,29 +70,29 @@ for path in /registry/projects $LOCKS_URL/registry/projects /Registry/projects /
 done
 `
 
-// TestProduction_PathOfTheManual runs all commands of docs/production.md in one shell, with other ports.
-func TestProduction_PathOfTheManual(t *testing.T) {
+// TestProduction_ManualWalkthrough runs all commands in docs/production.md in one shell, on free ports.
+func TestProduction_ManualWalkthrough(t *testing.T) {
 	t.Parallel()
 	cases := harness.Together(t)
 	defer cases.Wait()
 
 	path := strings.Join(fixture.CodeBlocks(t, productionPage, "sh"), "")
 	if !strings.HasSuffix(path, "\ngateway check --strict\n") {
-		t.Fatal("the path doesn't end with gateway check --strict")
+		t.Fatal("the page's commands don't end with gateway check --strict")
 	}
-	path += afterThePath
+	path += afterWalkthrough
 
-	cases.Run("Redis alone", func(t *testing.T) { followProductionPath(t, path) })
+	cases.Run("Redis alone", func(t *testing.T) { runProductionWalkthrough(t, path) })
 	cases.Run("usage and registry in PostgreSQL", func(t *testing.T) {
-		followProductionPath(t, withPostgres(t, path, "GATEWAY_AUDIT_HISTORY"))
+		runProductionWalkthrough(t, withPostgres(t, path, "GATEWAY_AUDIT_HISTORY"))
 	})
 	cases.Run("everything in PostgreSQL", func(t *testing.T) {
-		followProductionPath(t, withPostgres(t, path, "GATEWAY_STORE"))
+		runProductionWalkthrough(t, withPostgres(t, path, "GATEWAY_STORE"))
 	})
 }
 
-// withPostgres adds the steps of docs/postgres.md and docs/registry.md to the path. The registry and the given variable
-// both name the new database.
+// withPostgres adds the steps from docs/postgres.md and docs/registry.md to the script. Both the registry and the given
+// variable point to the new database.
 func withPostgres(t *testing.T, path, variable string) string {
 	server := pgtest.Start(t)
 	server.Exec(t, "ALTER DATABASE postgres OWNER TO postgres; DROP USER gateway") // the page creates it
@@ -105,22 +106,22 @@ func withPostgres(t *testing.T, path, variable string) string {
 	variables := variable + "=" + database + "\n" + postgresURL.ReplaceAllString(turnOn[0], database)
 	managerKey := "MANAGER_KEY=$(" + turnOn[1] + ")"
 
-	// The project that asAPerson adds to the policy is the manager.
+	// The project that manualSteps adds to the policy is the manager.
 	path = strings.NewReplacer(
 		"source gateway.env; ", "source gateway.env\n"+variables,
 		"\nroutes:\n", "\nplans: {free: {requests_per_month: 1000}}\nroutes:\n",
 	).Replace(path)
-	return create + path + managerKey + afterTheRegistry
+	return create + path + managerKey + afterRegistrySetup
 }
 
-func followProductionPath(t *testing.T, script string) {
+func runProductionWalkthrough(t *testing.T, script string) {
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, "the API got %s over %s\n", r.URL.Path, r.Header.Get("X-Forwarded-Proto")) //nolint:gosec // only curl reads it
 	}))
 	defer api.Close()
 
 	const defaults = "export GATEWAY_ADDR=127.0.0.1:8080 GATEWAY_ADMIN_ADDR=127.0.0.1:9090\n"
-	script = withFreePorts(t, defaults+strings.NewReplacer(asAPerson...).Replace(script), "6380", "8080", "9090", "8081", "9091", "8443")
+	script = withFreePorts(t, defaults+strings.NewReplacer(manualSteps...).Replace(script), "6380", "8080", "9090", "8081", "9091", "8443")
 	out := harness.RunShell(t, strings.ReplaceAll(script, "http://127.0.0.1:3000", api.URL), "GATEWAY_STORE_TIMEOUT=20s")
 
 	for _, want := range []string{
@@ -128,10 +129,10 @@ func followProductionPath(t *testing.T, script string) {
 		"policy and keys are valid", "30 days", `"key_id":"shop-1"`,
 	} {
 		if !strings.Contains(out, want) {
-			t.Errorf("%q is missing in:\n%s", want, out)
+			t.Errorf("%q is missing from the output:\n%s", want, out)
 		}
 	}
 	if strings.Contains(out, "the API got /admin") {
-		t.Errorf("the policy has let /admin through:\n%s", out)
+		t.Errorf("/admin reached the API, want the policy to refuse it:\n%s", out)
 	}
 }

@@ -9,11 +9,12 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// pythonIsPatient gives a gateway on a busy machine more time to respond after a wait.
-const pythonIsPatient = "import locks; locks.SHORT_TIMEOUT = 20\n"
+// pythonLongTimeout gives a gateway on a busy machine more time to respond after a wait.
+const pythonLongTimeout = "import locks; locks.SHORT_TIMEOUT = 20\n"
 
-// pythonAsk prints what happens to a call that asks for the lock "import". A nested call fails before its wait is over.
-const pythonAsk = pythonIsPatient + `
+// pythonAsk defines ask, which tries to acquire the "import" lock and prints the outcome. A nested call fails without
+// waiting for its timeout.
+const pythonAsk = pythonLongTimeout + `
 import asyncio, contextvars, os, threading, urllib.request
 from concurrent.futures import ThreadPoolExecutor
 from locks import NotAcquired, every, hold
@@ -26,7 +27,7 @@ def ask(call=hold("import", wait=1)(lambda: None)):
         print("nested" if "wait for itself" in str(error) else "waited", flush=True)
 `
 
-func TestPython_DoesNotWaitForItself(t *testing.T) {
+func TestPython_NestedAcquireFailsInsteadOfWaiting(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, nil)
 
@@ -101,7 +102,7 @@ ask()`},
 		}
 		r := harness.Call(t, environment, "", "run", "import", "--", "python3", "-c", pythonAsk+"ask()")
 		if r.Code != 0 || r.Stdout != "nested\n" {
-			t.Errorf("got exit code %d, %q and %q; want the output nested", r.Code, r.Stdout, r.Stderr)
+			t.Errorf("nested call under gateway run: got exit code %d, stdout %q and stderr %q; want 0 and the output nested", r.Code, r.Stdout, r.Stderr)
 		}
 	})
 }

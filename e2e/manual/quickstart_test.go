@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// TestQuickStart_LeadsToARefusalAndItsAuditEvent runs the page's numbered steps in one shell, with other ports.
+// TestQuickStart_LeadsToARefusalAndItsAuditEvent runs the page's numbered steps in one shell, on free ports.
 func TestQuickStart_LeadsToARefusalAndItsAuditEvent(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"redis-server", "python3", "openssl", "curl"} {
@@ -36,7 +36,7 @@ echo "without a key: $(curl -s -o /dev/null -w '%{http_code}' http://$GATEWAY_AD
 
 		for _, want := range []string{`{"status":"ok"`, "Hello from the API\nHello from the API\n", "error: 429", event, "\nGET / ", "without a key: 401"} {
 			if !strings.Contains(out, want) {
-				t.Errorf("the page's commands printed\n%swant %q in that", out, want)
+				t.Errorf("the page's commands printed\n%swant the output to contain %q", out, want)
 			}
 		}
 	})

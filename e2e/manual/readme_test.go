@@ -12,13 +12,13 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// makeRun starts what make run does. The log may not exist yet, so grep needs -s. Otherwise its error message would end
-// up in the output that the tests check.
+// makeRun starts the same gateway as `make run`. The log may not exist yet, so grep needs -s. Otherwise its error message
+// would end up in the output that the tests check.
 const makeRun = `gateway dev > dev.log 2>&1 &
 until grep -qs 'gateway run demo' dev.log; do kill -0 $!; sleep 0.1; done
 `
 
-// afterMakeRun starts it in a data folder from before the registry.
+// afterMakeRun runs makeRun with a data directory left by a release that had no registry.
 const afterMakeRun = `
 mkdir -m 700 gateway-data
 (umask 077; openssl rand -hex 26 > gateway-data/secret; echo 'export LOCKS_KEY=sk-of-an-earlier-start' > gateway-data/env)
@@ -32,7 +32,7 @@ func TestReadme_LockAPI(t *testing.T) {
 	})
 }
 
-func TestLockAPI_RequestsOfTheManual(t *testing.T) {
+func TestLockAPI_DocumentedRequests(t *testing.T) {
 	t.Parallel()
 	section := fixture.PageSection(t, "../../docs/reference/lock-api.md", "Requests")
 	inEachShell(t, func(t *testing.T, paste func(string) string) {
@@ -40,7 +40,7 @@ func TestLockAPI_RequestsOfTheManual(t *testing.T) {
 	})
 }
 
-func TestReadme_AWorkerFreezes(t *testing.T) {
+func TestReadme_FrozenWorkerExample(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	section := readmeSection(t, "A worker freezes")
@@ -55,7 +55,7 @@ func TestReadme_AWorkerFreezes(t *testing.T) {
 	wantShownOutput(t, runReadme(t, script), section)
 }
 
-func TestScheduledJobs_CrontabOfTheManual(t *testing.T) {
+func TestScheduledJobs_DocumentedCrontabRunsJobOnce(t *testing.T) {
 	t.Parallel()
 	_, job, _ := strings.Cut(commandsOf(t, guideSection(t, "scheduled-jobs.md", "Schedule it")), "0 2 * * *")
 
@@ -63,11 +63,11 @@ func TestScheduledJobs_CrontabOfTheManual(t *testing.T) {
 	got := runReadme(t, "source gateway-data/env\n"+report+job+job)
 
 	if strings.Count(got, "reported\n") != 1 {
-		t.Errorf("ran the crontab's line for two machines, and got\n%swant reported, once", got)
+		t.Errorf("running the crontab line as two machines: got\n%swant exactly one report", got)
 	}
 }
 
-func TestReadme_APolicyAQuotaAndAnAuditEvent(t *testing.T) {
+func TestReadme_PolicyQuotaAndAuditExample(t *testing.T) {
 	t.Parallel()
 	edge, lookup := readmeSection(t, "The edge tier"), readmeSection(t, "Find a request by its id")
 	script := strings.Replace(commandsOf(t, edge)+reportsOnATerminal(t, commandsOf(t, lookup)), "make run\n", makeRun, 1)
@@ -93,8 +93,8 @@ func commandsOf(t *testing.T, page string) string {
 	return strings.Join(fixture.CodeBlocks(t, page, "sh"), "")
 }
 
-// inEachShell runs a test for bash, and for the interactive zsh of a Mac, in which # starts no comment. The function
-// paste returns a script for RunShell that passes commands to that shell.
+// inEachShell runs a test in bash and in an interactive zsh, as on a Mac, where # doesn't start a comment. paste turns
+// commands into a RunShell script that feeds them to that shell.
 func inEachShell(t *testing.T, test func(t *testing.T, paste func(commands string) string)) {
 	t.Helper()
 	t.Run("bash", func(t *testing.T) {
@@ -102,14 +102,14 @@ func inEachShell(t *testing.T, test func(t *testing.T, paste func(commands strin
 	})
 
 	t.Run("zsh", func(t *testing.T) {
-		// These options keep prompts out of the output, and background jobs in the process group that RunShell ends.
+		// These options keep prompts out of the output, and keep background jobs in the process group that RunShell kills.
 		const start = "PS1= PS2= %q -f -i -e +o zle +o promptsp +o monitor +o bgnice < %q\n"
 		zsh := testkit.Program(t, "zsh")
 		test(t, func(commands string) string { return fmt.Sprintf(start, zsh, harness.WriteFile(t, "pasted", commands)) })
 	})
 }
 
-// runReadme runs a script beside a new gateway for development, and returns its output.
+// runReadme starts a fresh development gateway, runs a script and returns its output.
 func runReadme(t *testing.T, script string) string {
 	t.Helper()
 	return harness.RunShell(t, afterMakeRun+script, "GATEWAY_ADDR=127.0.0.1:0", "GATEWAY_ADMIN_ADDR=127.0.0.1:0", "GATEWAY_STORE_TIMEOUT=20s")

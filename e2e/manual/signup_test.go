@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// shopper is a browser at the shop.
+// shopper is a browser that visits the example shop.
 type shopper struct {
 	t    *testing.T
 	shop string
@@ -38,7 +38,7 @@ func newShopper(t *testing.T, shop string) shopper {
 	return shopper{t, shop, &http.Client{Jar: jar, Timeout: harness.MaxWait}}
 }
 
-// open gets the shop's page, or posts a form to a path. It returns the page that the browser shows in the end.
+// open gets the shop's home page, or posts a form to any other path. It returns the final page, after redirects.
 func (s shopper) open(path string, form url.Values) string {
 	s.t.Helper()
 	method := http.MethodPost
@@ -60,7 +60,7 @@ func (s shopper) open(path string, form url.Values) string {
 	return string(page)
 }
 
-// see is open with a text that the page must have.
+// see calls open and checks that the page contains want.
 func (s shopper) see(path string, form url.Values, want string) string {
 	s.t.Helper()
 	page := s.open(path, form)
@@ -93,7 +93,7 @@ func TestExamples_Signup(t *testing.T) {
 	})
 	g.ClientWith(t, key).Do(harness.Get("/export")).Want(http.StatusForbidden, "not_in_plan")
 
-	// A retry neither shows a key, nor takes the first one away, nor undoes a change of plan.
+	// Repeating the sign-up doesn't show a key, revoke the first one or undo a plan change.
 	acme.see("/plan", url.Values{"plan": {"staff"}}, "offer this plan")
 	acme.see("/plan", url.Values{"plan": {"pro"}}, "2 of 1000000.")
 	if got := g.ClientWith(t, key).Do(harness.Get("/export")); got.Status != http.StatusOK {
@@ -104,7 +104,7 @@ func TestExamples_Signup(t *testing.T) {
 	}
 	wantOrders(key, http.StatusOK)
 
-	// Another customer gets neither this name nor this project, even with its id.
+	// Another customer can't take over the first one's name or project, even if it knows the project id.
 	id := regexp.MustCompile(`"project_id":"(.{36})"`).FindStringSubmatch(manager.Do(harness.Get("/registry/projects")).Body)[1]
 	other := newShopper(t, shop)
 	address, _ := url.Parse(shop)
@@ -125,14 +125,14 @@ func TestExamples_Signup(t *testing.T) {
 		return regexp.MustCompile(`registry +DELETE /registry/projects/\S+/keys/key_\w+ +signup-1 at \S+ +\S+ m?s +200 +OK`).MatchString(printed)
 	})
 
-	// A removed customer stays out.
+	// A removed customer can't get back in.
 	manager.Do(harness.Request{Method: http.MethodDelete, Path: "/registry/projects/" + id}).Want(http.StatusOK, "")
 	acme.see("/signup", signUp, "This account was closed")
 	acme.see("/", nil, "This account was closed")
 	acme.see("/key", nil, "try again")
 	manager.Do(harness.Get("/registry/projects/"+id)).Want(http.StatusNotFound, "not_found")
 
-	// Without a registry, the gateway forwards the calls.
+	// Without a registry, the gateway forwards the shop's registry calls to the API.
 	forwarding := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "{}")})
 	newShopper(t, startShop(t, program, forwarding.Client(t, uuid.New()))).see("/", nil, "try again")
 }

@@ -12,19 +12,19 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-func TestStuckLock_RecipeOfTheManual(t *testing.T) {
+func TestStuckLock_DocumentedRecipeFreesLock(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, nil)
 	holder := g.Client(t, uuid.New())
 	holder.Do(harness.Acquire("nightly-report", uuid.New(), 86400).With(harness.HolderHeader, "cron-2")).Granted(http.StatusCreated)
 
-	// The operator knows only the lock's name, and takes the rest from the console.
+	// The operator knows only the lock's name, and looks up the rest in the console.
 	find := func(path, pattern string) string {
 		t.Helper()
 		_, page := g.AdminGet(path)
 		match := regexp.MustCompile(pattern).FindStringSubmatch(page)
 		if match == nil {
-			t.Fatalf("the console's page %s has nothing like %s:\n%s", path, pattern, page)
+			t.Fatalf("the console's page %s has no match for %s:\n%s", path, pattern, page)
 		}
 		return match[1]
 	}
@@ -46,7 +46,7 @@ func TestStuckLock_RecipeOfTheManual(t *testing.T) {
 	holder.Read("nightly-report").Free()
 	g.WantAdmin("/audit?project="+project, http.StatusOK, `"key_id":"operator"`)
 
-	// An operator who comes late must not take the lock from the next worker.
+	// An operator who acts too late must not take the lock away from the next worker.
 	holder.Do(harness.Acquire("nightly-report", uuid.New(), 86400).With(harness.HolderHeader, "cron-3")).Granted(http.StatusCreated)
 	script = "set +e\n" + script + "true\n"
 	if got := follow(); !strings.Contains(got, "nothing was freed") {

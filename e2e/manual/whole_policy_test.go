@@ -24,7 +24,7 @@ type wholePolicy struct {
 	loginKey ed25519.PrivateKey
 }
 
-// These values are in the example.
+// These values must match the example's policy.
 const (
 	exampleIssuer = "https://login.example.test"
 	exampleOrigin = "https://app.example.com"
@@ -34,7 +34,8 @@ const (
 	ownProject   = "0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22"
 )
 
-// startWholePolicy changes only one thing in the example: the issuer's key is in a file, so that nothing is fetched.
+// startWholePolicy starts a gateway with the example's policy. The only change is that the issuer's key comes from a file,
+// so nothing is fetched.
 func startWholePolicy(t *testing.T) wholePolicy {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(nil)
@@ -57,7 +58,7 @@ func startWholePolicy(t *testing.T) wholePolicy {
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
 	if got := harness.Call(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL}, "", "policy", "check", "--strict", policyFile); got.Code != 0 {
-		t.Errorf("checked the example, and got %+v, want a policy without warnings", got)
+		t.Errorf("checking the example: got %+v, want a policy without warnings", got)
 	}
 
 	return wholePolicy{harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": policyFile}), private}
@@ -70,7 +71,7 @@ func (p wholePolicy) key(t *testing.T, project string, permissions ...string) *h
 	return p.ClientWith(t, p.Mint(t, grant))
 }
 
-// user returns a client with a token of the example's issuer.
+// user returns a client with a token from the example's issuer.
 func (p wholePolicy) user(t *testing.T, project string) *harness.Client {
 	t.Helper()
 	claims := jwt.MapClaims{"iss": exampleIssuer, "aud": "api", "sub": "user-1", "customer_id": project, "exp": time.Now().Add(time.Hour).Unix()}
@@ -96,16 +97,16 @@ func (p wholePolicy) checkAccess(t *testing.T) {
 		name string
 		*harness.Client
 	}{
-		{"a stranger", p.ClientWith(t, "")},
+		{"an unauthenticated client", p.ClientWith(t, "")},
 		{"a user", p.user(t, proCustomer)},
 		{"a key", p.key(t, proCustomer, "read", "write")},
 		{"a read-only key", p.key(t, proCustomer, "read")},
-		{"a key of the free plan with all permissions", p.key(t, freeCustomer, "*")},
+		{"a free-plan key with all permissions", p.key(t, freeCustomer, "*")},
 		{"an unlisted project", p.key(t, uuid.NewString(), "*")},
 		{"the worker", p.key(t, ownProject, "locks.manage", "internal")},
 	}
 
-	// Each row has the statuses in the order of the callers.
+	// Each row lists the expected statuses, in the same order as callers.
 	for line, statuses := range map[string][]int{
 		"POST /login":         {200, 200, 200, 200, 200, 200, 200},
 		"POST /login.json":    {403, 403, 403, 403, 403, 403, 403},
@@ -133,10 +134,10 @@ func (p wholePolicy) checkLimits(t *testing.T) {
 		path string
 		want []string
 	}{
-		"a stranger":    {p.ClientWith(t, ""), "/login", []string{`"ip";q=10;`}},
-		"a free key":    {p.key(t, freeCustomer, "read"), "/v1/orders", []string{`"requests";q=60;`, `"month";q=10000;`}},
-		"a key of pro":  {p.key(t, proCustomer, "read"), "/v1/orders", []string{`"requests";q=3000;`, `"month";q=5000000;`}},
-		"a user of pro": {p.user(t, proCustomer), "/v1/orders", []string{`"caller";q=300;`, `"month";q=5000000;`}},
+		"an unauthenticated client": {p.ClientWith(t, ""), "/login", []string{`"ip";q=10;`}},
+		"a free key":                {p.key(t, freeCustomer, "read"), "/v1/orders", []string{`"requests";q=60;`, `"month";q=10000;`}},
+		"a pro-plan key":            {p.key(t, proCustomer, "read"), "/v1/orders", []string{`"requests";q=3000;`, `"month";q=5000000;`}},
+		"a pro-plan user":           {p.user(t, proCustomer), "/v1/orders", []string{`"caller";q=300;`, `"month";q=5000000;`}},
 	} {
 		if got := c.Do(harness.Get(c.path)).Header.Get("RateLimit-Policy"); !fixture.ContainsAll(got, c.want) {
 			t.Errorf("%s sent GET %s, and got the limits %s, want %q", name, c.path, got, c.want)

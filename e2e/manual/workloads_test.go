@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// workloadPod has the parts of a pod that have to agree with each other, and with the policy.
+// workloadPod holds the parts of a pod that must be consistent with each other and with the policy.
 type workloadPod struct {
 	Account    string `yaml:"serviceAccountName"`
 	Containers []struct {
@@ -42,13 +42,13 @@ func (p workloadPod) file(t *testing.T, variable string) (workloadVolume, string
 			}
 		}
 	}
-	t.Fatalf("%s names no file in a volume", variable)
+	t.Fatalf("%s doesn't point to a file in a mounted volume", variable)
 	return workloadVolume{}, ""
 }
 
-func TestKubernetes_WorkloadsFitThePolicy(t *testing.T) {
-	for _, folder := range []string{"workloads", "edge-workloads"} {
-		t.Run(folder, func(t *testing.T) { checkWorkloads(t, kustomize(t, folder)) })
+func TestKubernetes_WorkloadsMatchThePolicy(t *testing.T) {
+	for _, dir := range []string{"workloads", "edge-workloads"} {
+		t.Run(dir, func(t *testing.T) { checkWorkloads(t, kustomize(t, dir)) })
 	}
 }
 
@@ -56,15 +56,15 @@ func checkWorkloads(t *testing.T, manifests map[string]manifest) {
 	t.Helper()
 	hasTLS := manifests["Deployment gateway"].environment()["GATEWAY_TLS_CERT"] != ""
 	if url := manifests["Deployment worker"].environment()["LOCKS_URL"]; strings.HasPrefix(url, "https:") != hasTLS {
-		t.Errorf("the worker calls %s; the gateway has TLS: %t", url, hasTLS)
+		t.Errorf("the worker's LOCKS_URL is %s, want https exactly if the gateway has TLS (%t)", url, hasTLS)
 	}
 
 	read, err := policy.Parse("policy.yaml", []byte(manifests["ConfigMap gateway-policy"].Data["policy.yaml"]))
 	if err != nil || len(read.Warnings()) > 0 || len(read.Issuers()) != 1 {
-		t.Fatal(err, read.Warnings())
+		t.Fatalf("parsing the policy: got error %v and warnings %v, want neither, and one issuer", err, read.Warnings())
 	}
 	if volume, name := manifests["Deployment gateway"].Spec.Template.Spec.file(t, "SSL_CERT_FILE"); volume.ConfigMap.Name != "kube-root-ca.crt" || name != "ca.crt" {
-		t.Errorf("the gateway trusts %s in %+v", name, volume)
+		t.Errorf("the gateway's SSL_CERT_FILE: got %s in %+v, want ca.crt in kube-root-ca.crt", name, volume)
 	}
 	worker := manifests["Deployment worker"].Spec.Template.Spec
 	volume, name := worker.file(t, "LOCKS_KEY_FILE")
