@@ -56,8 +56,7 @@ func (c loadClient) send(r harness.Request, timeout time.Duration) error {
 	return nil
 }
 
-// p99Latency sends requests at a fixed rate for one usageInterval, and returns their 99th percentile
-// latency in milliseconds.
+// p99Latency sends requests at a fixed rate for one usageInterval, and returns their p99 latency in milliseconds.
 func (c loadClient) p99Latency(t *testing.T, perSecond int, next func() harness.Request) float64 {
 	latencies := make([]time.Duration, usageInterval*time.Duration(perSecond)/time.Second)
 	steadily(perSecond, usageInterval, func(i int) {

@@ -125,8 +125,8 @@ func cpuPerEvent(t *testing.T, relays []*streamRelay, kind streamKind, rate int)
 	})
 }
 
-// cpuPerChunk returns each relay's CPU time per chunk. The relays take short turns receiving chunks as
-// fast as the API can write them.
+// cpuPerChunk returns each relay's CPU time per chunk. The relays take short turns receiving chunks as fast as the API
+// can write them.
 func cpuPerChunk(t *testing.T, relays []*streamRelay) []any {
 	const turns, chunks = 20, 500
 	return cpuPerSent(t, relays, turns*chunks, func() {

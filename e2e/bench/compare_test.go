@@ -24,7 +24,7 @@ import (
 var against = flag.String("against", "", "path of another gateway binary, for TestCompareWithNginx")
 
 const (
-	rounds      = 7                     // one second per server each; with -against, the whole run takes under four minutes
+	rounds      = 7                     // each gives every server one second; with -against, the whole run takes under four minutes
 	turn        = 50 * time.Millisecond // one server's time slice in a round; a shared machine's speed varies within a second
 	connections = 1000                  // for measuring memory
 )

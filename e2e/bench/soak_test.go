@@ -210,7 +210,7 @@ func (s *soakTest) new(method, id, behaviour string, body []byte) (*harness.Clie
 }
 
 // request sends a request that triggers a random upstream behavior. The response must be complete unless the request is
-// one that may fail.
+// an upload, or the upstream resets the connection, responds early or sends an invalid response.
 func (s *soakTest) request(id string) error {
 	method := []string{http.MethodGet, http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut}[rand.IntN(5)]
 	behaviour := []string{"", "", "", "", "early", "slow", "closes", "resets", "invalid", "more"}[rand.IntN(10)]

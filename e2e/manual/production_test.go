@@ -26,8 +26,8 @@ func withFreePorts(t *testing.T, script string, ports ...string) string {
 	return script
 }
 
-// manualSteps holds replacement pairs for strings.NewReplacer. Each adds something that a reader would do after a command
-// without being told, like waiting for a server to start.
+// manualSteps holds replacement pairs for strings.NewReplacer. Most add a step that a reader would take without being
+// told, like waiting for a server to start.
 var manualSteps = []string{
 	"gateway dev\n", "gateway dev & until [ -s gateway-data/env ]; do kill -0 $!; sleep 0.1; done; kill $!; wait $!\n",
 	"> redis.log &\n", "> redis.log &\nuntil grep -q 'Ready to accept' redis.log; do kill -0 $!; sleep 0.1; done\n",

@@ -56,7 +56,7 @@ func checkWorkloads(t *testing.T, manifests map[string]manifest) {
 	t.Helper()
 	hasTLS := manifests["Deployment gateway"].environment()["GATEWAY_TLS_CERT"] != ""
 	if url := manifests["Deployment worker"].environment()["LOCKS_URL"]; strings.HasPrefix(url, "https:") != hasTLS {
-		t.Errorf("the worker's LOCKS_URL is %s, want https exactly if the gateway has TLS (%t)", url, hasTLS)
+		t.Errorf("the worker's LOCKS_URL is %s, want https if and only if the gateway has TLS (TLS enabled: %t)", url, hasTLS)
 	}
 
 	read, err := policy.Parse("policy.yaml", []byte(manifests["ConfigMap gateway-policy"].Data["policy.yaml"]))
