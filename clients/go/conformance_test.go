@@ -67,7 +67,7 @@ func TestConformance(t *testing.T) {
 
 var errWork = errors.New("the work failed")
 
-// exitError is like the error of a process that has failed.
+// exitError mimics the error from a process that exits with a nonzero code.
 type exitError struct {
 	error
 	code int
@@ -92,16 +92,16 @@ func (s scenario) play(t *testing.T, responses map[string]response) {
 
 	warnings := &refusalWarnings{gateway: gateway, expected: s.Warned}
 	defer log.SetOutput(log.Writer())
-	log.SetOutput(warnings) // the default logger of slog writes there
+	log.SetOutput(warnings) // slog's default logger writes to the log package
 
 	err := s.call(t, client, func(ctx context.Context, lease *Lease) error {
 		if lease.FencingToken != 1<<53-1 {
-			t.Errorf("the work got the fencing token %d", lease.FencingToken)
+			t.Errorf("lease passed to the work: got fencing token %d, want 2^53-1", lease.FencingToken)
 		}
 		if lease.Slot != s.Slot || lease.Key() != slotKey("nightly-report", s.Slot) {
-			t.Errorf("the work got the slot %d, %s", lease.Slot, lease.Key())
+			t.Errorf("lease passed to the work: got slot %d with key %s, want slot %d", lease.Slot, lease.Key(), s.Slot)
 		}
-		defer gateway.noteEnd(s.Result == "work failed" || s.Told != nil)
+		defer gateway.recordWorkEnd(s.Result == "work failed" || s.Told != nil)
 		return s.work(ctx, gateway)
 	})
 	if s.Returns != nil {
@@ -112,11 +112,11 @@ func (s scenario) play(t *testing.T, responses map[string]response) {
 
 	synctest.Wait()
 	if len(warnings.expected) > 0 {
-		t.Errorf("no warning of a refused renewal at %v s", warnings.expected)
+		t.Errorf("missing warnings about refused renewals, want them at %v s", warnings.expected)
 	}
 }
 
-// refusalWarnings is a log that checks the warnings of refused renewals.
+// refusalWarnings is a log writer that checks when the client warns about refused renewals.
 type refusalWarnings struct {
 	gateway  *scriptedGateway
 	expected []window
@@ -128,7 +128,7 @@ func (w *refusalWarnings) Write(line []byte) (int, error) {
 	case len(w.expected) == 0:
 		w.gateway.t.Errorf("unexpected warning after %v: %s", time.Since(w.gateway.start), line)
 	default:
-		w.gateway.checkTime("the warning came", w.expected[0])
+		w.gateway.checkTime("the warning was logged", w.expected[0])
 		w.expected = w.expected[1:]
 	}
 	return len(line), nil
@@ -163,7 +163,7 @@ func (s scenario) checkRun(t *testing.T, run Run) {
 		ok = ok && run.By == "cron-2 pid 4711" && !run.StartedAt.IsZero() && run.EndedAt.IsZero()
 	}
 	if !ok {
-		t.Errorf("got the run %+v", run)
+		t.Errorf("got run %+v, which doesn't match the expected result %q", run, s.Result)
 	}
 }
 
@@ -189,19 +189,19 @@ func (s scenario) options() (options []Option) {
 
 func (s scenario) work(ctx context.Context, gateway *scriptedGateway) error {
 	if s.Work.Takes == 0 {
-		gateway.t.Error("the work was started")
+		gateway.t.Error("the work started, want it not to run")
 	}
 	done := time.After(seconds(s.Work.Takes))
 	select {
 	case <-done:
 		if s.Told != nil {
-			gateway.t.Error("the work wasn't told that the lock is lost")
+			gateway.t.Error("the work ran to completion, want its context canceled")
 		}
 	case <-ctx.Done():
 		if s.Told == nil {
-			gateway.t.Errorf("after %v, the work was told: %v", time.Since(gateway.start), context.Cause(ctx))
+			gateway.t.Errorf("the work's context was canceled unexpectedly after %v: %v", time.Since(gateway.start), context.Cause(ctx))
 		} else {
-			gateway.checkTime("the work was told", *s.Told)
+			gateway.checkTime("the work's context was canceled", *s.Told)
 		}
 		if !s.Work.IgnoresLoss {
 			return nil
@@ -243,6 +243,6 @@ func (s scenario) checkResult(t *testing.T, err error) {
 		ok = err != nil && (s.Status == 0 || refused && refusal.Status == s.Status) && !isHeld && !errors.Is(err, ErrLost)
 	}
 	if !ok {
-		t.Errorf("got the error %v, want the result %q", err, s.Result)
+		t.Errorf("the call returned error %v, want result %q", err, s.Result)
 	}
 }

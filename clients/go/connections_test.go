@@ -13,22 +13,23 @@ import (
 	"time"
 )
 
-// pipes are the connections of the default transport, in memory.
+// pipes records activity on the default transport's in-memory connections.
 type pipes struct {
 	mu     sync.Mutex
 	opened int
 	closed int
 	probes []string // the path of each GET
-	last   int      // the connection of the last other request, from 1
+	last   int      // number of the connection used by the last non-probe request, starting at 1
 }
 
-// usePipes lets a probe get this response, or none if the status is 0. All other requests get the status failure.
+// usePipes connects the default transport to an in-memory server. The server responds to probes with status and body,
+// or not at all if status is 0. It responds to all other requests with the status code given by failure.
 func usePipes(t *testing.T, failure, status int, body string) *pipes {
 	t.Helper()
 	original := defaultTransport
 	t.Cleanup(func() {
 		time.Sleep(time.Hour) // ends all probes and idle connections
-		synctest.Wait()       // otherwise nothing orders their reads of the variable before the next line
+		synctest.Wait()       // orders their reads of defaultTransport before the write below
 		defaultTransport = original
 	})
 
@@ -58,7 +59,7 @@ func (p *pipes) serve(conn net.Conn, respond func(*http.Request)) {
 
 	for reader := bufio.NewReader(conn); ; {
 		r, err := http.ReadRequest(reader)
-		p.note(number, r)
+		p.record(number, r)
 		if err != nil {
 			return
 		}
@@ -66,8 +67,8 @@ func (p *pipes) serve(conn net.Conn, respond func(*http.Request)) {
 	}
 }
 
-// note records a request, or with nil the end of a connection.
-func (p *pipes) note(number int, r *http.Request) {
+// record records a request. A nil request means that the connection was closed.
+func (p *pipes) record(number int, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {
@@ -80,27 +81,27 @@ func (p *pipes) note(number int, r *http.Request) {
 	}
 }
 
-func TestConnections_SwitchOnlyAfterAGatewayHasResponded(t *testing.T) {
+func TestConnections_SwitchOnlyAfterSuccessfulProbe(t *testing.T) {
 	for name, c := range map[string]struct {
 		failure, status    int
 		body               string
-		ownTransport       bool
+		customTransport    bool
 		probes, last, open int
 	}{
 		"gateway":             {failure: 502, status: 200, body: `{"held":true}`, probes: 3, last: 4, open: 2},
 		"gateway over quota":  {failure: 504, status: 429, body: `{"code":"lock_rate_limited"}`, probes: 3, last: 4, open: 2},
 		"gateway unavailable": {failure: 503, status: 503, body: `{"code":"lock_service_unavailable"}`, probes: 3, last: 1, open: 1},
-		"stranger's 200":      {failure: 503, status: 200, body: `{}`, probes: 3, last: 1, open: 1},
-		"stranger's 404":      {failure: 503, status: 404, probes: 3, last: 1, open: 1},
-		"silence":             {failure: 503, probes: 1, last: 1, open: 2},
-		"another failure":     {failure: 500, last: 1, open: 1},
-		"user's transport":    {failure: 503, ownTransport: true, last: 1, open: 1},
+		"non-gateway 200":     {failure: 503, status: 200, body: `{}`, probes: 3, last: 1, open: 1},
+		"non-gateway 404":     {failure: 503, status: 404, probes: 3, last: 1, open: 1},
+		"probe hangs":         {failure: 503, probes: 1, last: 1, open: 2},
+		"no probe after 500":  {failure: 500, last: 1, open: 1},
+		"custom transport":    {failure: 503, customTransport: true, last: 1, open: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				p := usePipes(t, c.failure, c.status, c.body)
 				client := New("http://gateway.test/api", "sk-key")
-				if c.ownTransport {
+				if c.customTransport {
 					client.HTTPClient.Transport = defaultTransport.Clone()
 				}
 
@@ -113,10 +114,10 @@ func TestConnections_SwitchOnlyAfterAGatewayHasResponded(t *testing.T) {
 				p.mu.Lock()
 				defer p.mu.Unlock()
 				if want := slices.Repeat([]string{"/api/locks/job"}, c.probes); !slices.Equal(p.probes, want) {
-					t.Errorf("five seconds of renewals have caused the probes %q, want %q", p.probes, want)
+					t.Errorf("after five seconds of renewals: got probes %q, want %q", p.probes, want)
 				}
 				if open := p.opened - p.closed; p.last != c.last || open != c.open {
-					t.Errorf("the last renewal has used connection %d, and %d are open; want %d and %d", p.last, open, c.last, c.open)
+					t.Errorf("the last renewal used connection %d and %d are open; want %d and %d", p.last, open, c.last, c.open)
 				}
 			})
 		})

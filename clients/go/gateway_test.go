@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// FakeGateway keeps locks in memory, by the rules of the gateway. Its zero value is ready to use.
+// FakeGateway is an in-memory lock server that follows the gateway's rules. Its zero value is ready to use.
 type FakeGateway struct {
 	mu     sync.Mutex
 	leases map[string]fakeLease
@@ -20,7 +20,7 @@ type fakeLease struct {
 	owner string
 }
 
-// phase returns whether the lock is taken, and whether its owner can still renew it.
+// phase reports whether the lock is taken and whether its owner can still renew it.
 func (l fakeLease) phase() (taken, renewable bool) {
 	left := time.Until(l.ExpiresAt)
 	return left > -time.Second, left > time.Second

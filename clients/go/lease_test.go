@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-func TestLease_OutlivesContextOfAcquire(t *testing.T) {
+func TestLease_OutlivesAcquireContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := newTestClient(to(&FakeGateway{}))
 		ctx, cancel := context.WithCancel(t.Context())
@@ -21,22 +21,22 @@ func TestLease_OutlivesContextOfAcquire(t *testing.T) {
 		cancel()
 		time.Sleep(5 * time.Minute)
 		if lease.Context().Err() != nil || lease.Remaining() == 0 {
-			t.Errorf("the lease has ended: %v", context.Cause(lease.Context()))
+			t.Errorf("the lease ended after Acquire's context was canceled, want it still active: %v", context.Cause(lease.Context()))
 		}
 		for range 2 {
 			if err := lease.Release(ctx); err != nil {
 				t.Error(err)
 			}
 			if lease.Context().Err() == nil || lease.Remaining() != 0 {
-				t.Error("the lease goes on after its release")
+				t.Error("the lease is still active after Release")
 			}
 			wantHeld(t, client, false)
 		}
 	})
 }
 
-// Work that continues after its machine was asleep must not get to its next step.
-func TestLease_ContextComparesClocksWhenUsed(t *testing.T) {
+// Work that resumes after the machine was suspended must see that the lease has expired before it takes another step.
+func TestLease_ContextDetectsExpiryRightAfterSuspend(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := newTestClient(to(&FakeGateway{}))
 		var asleep atomic.Int64
@@ -66,17 +66,17 @@ func TestLease_ContextComparesClocksWhenUsed(t *testing.T) {
 			}
 			asleep.Add(int64(time.Minute))
 			if !ended(lease.Context()) {
-				t.Errorf("%s: the context goes on after the lease", name)
+				t.Errorf("%s: the context is still active after the lease expired", name)
 			}
 			if err := lease.Release(t.Context()); !errors.Is(err, ErrLost) {
-				t.Errorf("%s: got %v, want the loss", name, err)
+				t.Errorf("%s: Release returned %v, want ErrLost", name, err)
 			}
 		}
 	})
 }
 
 // The lease can end before the response to a slow acquire arrives.
-func TestAcquire_StartsAgainIfLeaseIsOver(t *testing.T) {
+func TestAcquire_RetriesIfLeaseExpiresBeforeResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gateway, slow := to(&FakeGateway{}), true
 		client := newTestClient(func(r *http.Request) (*http.Response, error) {
@@ -93,7 +93,7 @@ func TestAcquire_StartsAgainIfLeaseIsOver(t *testing.T) {
 			t.Fatal(err)
 		}
 		if lease.FencingToken != 2 || lease.Remaining() < 3*time.Second {
-			t.Errorf("got the fencing token %d, and %v", lease.FencingToken, lease.Remaining())
+			t.Errorf("Acquire: got fencing token %d with %v remaining, want token 2 with at least 3s", lease.FencingToken, lease.Remaining())
 		}
 		if err := lease.Release(t.Context()); err != nil {
 			t.Error(err)
@@ -101,7 +101,7 @@ func TestAcquire_StartsAgainIfLeaseIsOver(t *testing.T) {
 	})
 }
 
-func TestLease_SaysWhyItCannotBeRenewed(t *testing.T) {
+func TestLease_ReportsCurrentRenewalError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gateway, down := to(&FakeGateway{}), errors.New("down")
 		var outage atomic.Bool
@@ -119,7 +119,7 @@ func TestLease_SaysWhyItCannotBeRenewed(t *testing.T) {
 			outage.Store(want != nil)
 			time.Sleep(15 * time.Second)
 			if err := lease.RenewalError(); !errors.Is(err, want) {
-				t.Errorf("got %v, want %v", err, want)
+				t.Errorf("RenewalError: got %v, want %v", err, want)
 			}
 		}
 		if err := lease.Release(t.Context()); err != nil {

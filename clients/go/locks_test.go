@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// transport is a transport made of a function.
+// transport adapts a function to http.RoundTripper.
 type transport func(*http.Request) (*http.Response, error)
 
 func (f transport) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
@@ -35,7 +35,7 @@ func newTestClient(f transport) *Client {
 func wantHeld(t *testing.T, client *Client, held bool) {
 	t.Helper()
 	if lock, err := client.Get(context.WithoutCancel(t.Context()), "job"); err != nil || lock.Held != held {
-		t.Errorf("got %+v, %v, want held: %v", lock, err, held)
+		t.Errorf("Get: got %+v, %v; want Held to be %v", lock, err, held)
 	}
 }
 
@@ -51,7 +51,7 @@ func TestWithLock_HoldsLockUntilCancelledWorkHasEnded(t *testing.T) {
 			return ctx.Err()
 		})
 		if !errors.Is(err, context.Canceled) || errors.Is(err, ErrLost) {
-			t.Errorf("got %v, want the error of the work", err)
+			t.Errorf("WithLock: got %v, want the work's context.Canceled and not ErrLost", err)
 		}
 		wantHeld(t, client, false)
 	})
@@ -62,7 +62,7 @@ func TestWithLock_ReleasesAfterPanic(t *testing.T) {
 		client := newTestClient(to(&FakeGateway{}))
 		defer func() {
 			if recover() == nil {
-				t.Error("the panic is gone")
+				t.Error("WithLock swallowed the work's panic")
 			}
 			wantHeld(t, client, false)
 		}()
@@ -70,7 +70,7 @@ func TestWithLock_ReleasesAfterPanic(t *testing.T) {
 	})
 }
 
-func TestWithLock_KeepsErrorOfWorkAfterLoss(t *testing.T) {
+func TestWithLock_KeepsWorkErrorWhenLockIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := newTestClient(to(&FakeGateway{}))
 		err := client.WithLock(t.Context(), "job", func(ctx context.Context, lease *Lease) error {
@@ -79,17 +79,17 @@ func TestWithLock_KeepsErrorOfWorkAfterLoss(t *testing.T) {
 			}
 			<-ctx.Done()
 			if !errors.Is(context.Cause(ctx), ErrLost) {
-				t.Errorf("the context's cause is %v", context.Cause(ctx))
+				t.Errorf("context cause: got %v, want ErrLost", context.Cause(ctx))
 			}
 			return errWork
 		})
 		if !errors.Is(err, ErrLost) || !errors.Is(err, errWork) {
-			t.Errorf("got %v, want both errors", err)
+			t.Errorf("WithLock: got %v, want both ErrLost and the work's error", err)
 		}
 	})
 }
 
-func TestWithLock_SaysWhoHoldsTheLockWhenCancelled(t *testing.T) {
+func TestWithLock_ReportsHolderWhenCancelled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := newTestClient(to(&FakeGateway{}))
 		lease, err := client.Acquire(t.Context(), "job", Holder("cron-2"))
@@ -100,7 +100,7 @@ func TestWithLock_SaysWhoHoldsTheLockWhenCancelled(t *testing.T) {
 		defer cancel()
 		err = client.WithLock(ctx, "job", nil)
 		if _, held := errors.AsType[*HeldError](err); !held || !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("got %v, want the holder and the reason", err)
+			t.Errorf("WithLock: got %v, want both a HeldError and context.DeadlineExceeded", err)
 		}
 		if err := lease.Release(t.Context()); err != nil {
 			t.Error(err)
@@ -108,7 +108,7 @@ func TestWithLock_SaysWhoHoldsTheLockWhenCancelled(t *testing.T) {
 	})
 }
 
-// The gateway may have granted the lock just when the caller stopped waiting.
+// The gateway may have granted the lock just as the caller stopped waiting.
 func TestWithLock_ReleasesWhenCancelledWhileAcquiring(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var methods []string
@@ -124,7 +124,7 @@ func TestWithLock_ReleasesWhenCancelledWhileAcquiring(t *testing.T) {
 			t.Error(err)
 		}
 		if !slices.Equal(methods, []string{"POST", "DELETE"}) || time.Since(start) > 3*time.Second {
-			t.Errorf("got the requests %v within %v", methods, time.Since(start))
+			t.Errorf("WithLock sent %v in %v, want POST and DELETE within 3s", methods, time.Since(start))
 		}
 	})
 }
@@ -149,12 +149,12 @@ func TestOnWait_ReportsEachReasonOnce(t *testing.T) {
 			OnWait(func(reason error) { reasons = append(reasons, reason.Error()) }))
 		want := []string{"held by cron-1", "held by cron-2", "Try again. (503 lock_service_unavailable)"}
 		if err != nil || !slices.Equal(reasons, want) {
-			t.Errorf("got %q, %v, want %q", reasons, err, want)
+			t.Errorf("WithLock: got wait reasons %q and error %v, want %q and no error", reasons, err, want)
 		}
 	})
 }
 
-func TestWithLock_DoesNotWaitForItself(t *testing.T) {
+func TestWithLock_RejectsNestedCallForSameLock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		client := newTestClient(to(&FakeGateway{}))
 		err := client.WithLock(t.Context(), "job", func(ctx context.Context, _ *Lease) error {
@@ -163,22 +163,22 @@ func TestWithLock_DoesNotWaitForItself(t *testing.T) {
 			})
 		})
 		if !errors.Is(err, ErrNested) {
-			t.Errorf("got %v, want ErrNested", err)
+			t.Errorf("nested WithLock: got %v, want ErrNested", err)
 		}
 	})
 }
 
-func TestOnce_ChecksItsArgumentsBeforeTheWork(t *testing.T) {
+func TestOnce_ValidatesArgumentsBeforeRunningWork(t *testing.T) {
 	for key, period := range map[string]time.Duration{"short": time.Second, "long": maxLeaseAge + 1, strings.Repeat("n", 124): time.Hour} {
 		if _, err := newTestClient(nil).Once(t.Context(), key, period, nil); err == nil {
-			t.Errorf("%s: no error for %v", key, period)
+			t.Errorf("Once(%q, %v) succeeded, want an error", key, period)
 		}
 	}
 }
 
-func TestMark_KeepsTheStartWithALongName(t *testing.T) {
+func TestMark_KeepsStartTimeWithLongHolderName(t *testing.T) {
 	run := Run{By: strings.Repeat("n", maxName), StartedAt: time.UnixMilli(1784642400123)}
 	if got := markedRun(Lock{Holder: printable(run.asHolder())}); !got.StartedAt.Equal(run.StartedAt) {
-		t.Errorf("got %+v", got)
+		t.Errorf("markedRun: got %+v, want StartedAt %v", got, run.StartedAt)
 	}
 }

@@ -12,14 +12,15 @@ import (
 	"time"
 )
 
-// renewal is a request that a gateway without its store has got.
+// renewal records a renewal request that the gateway received during a store outage.
 type renewal struct {
 	at     time.Duration // time since the acquire
 	prefer string
 }
 
-// loseStore lets the default transport reach a gateway that grants a lock, and then gives 503 to everything.
-func loseStore(t *testing.T) <-chan renewal {
+// useGatewayWithStoreOutage connects the default transport to a gateway that grants acquires and responds to every
+// other request with 503. It returns a channel of the renewals received.
+func useGatewayWithStoreOutage(t *testing.T) <-chan renewal {
 	p := usePipes(t, 0, 0, "")
 	renewals := make(chan renewal, 1000)
 	start := time.Now()
@@ -42,21 +43,21 @@ func loseStore(t *testing.T) <-chan renewal {
 	return renewals
 }
 
-func TestRenew_WaitsForTheStoreOnlyBeforeTheWorkStops(t *testing.T) {
+func TestRenew_WaitsForStoreOnlyWhenRetryIsUnlikelyToHelp(t *testing.T) {
 	for name, c := range map[string]struct {
-		grace        time.Duration
-		ownTransport bool
-		waitsFrom    time.Duration
+		grace           time.Duration
+		customTransport bool
+		waitsFrom       time.Duration
 	}{
 		"by default":       {waitsFrom: 27 * time.Second},
 		"with Grace":       {grace: 5 * time.Second, waitsFrom: 22 * time.Second},
-		"user's transport": {ownTransport: true},
+		"custom transport": {customTransport: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				renewals := loseStore(t)
+				renewals := useGatewayWithStoreOutage(t)
 				client := New("http://gateway.test", "sk-key")
-				if c.ownTransport {
+				if c.customTransport {
 					client.HTTPClient.Transport = defaultTransport.Clone()
 				}
 
@@ -79,14 +80,14 @@ func TestRenew_WaitsForTheStoreOnlyBeforeTheWorkStops(t *testing.T) {
 					waitedInTime = waitedInTime || (r.prefer == "" && r.at < 29*time.Second-c.grace)
 				}
 				if !waitedInTime {
-					t.Error("no renewal has waited for the store before the work would stop")
+					t.Error("no renewal waited for the store before the work had to stop, want at least one")
 				}
 			})
 		})
 	}
 }
 
-func TestGrace_IsRefusedWhereItCantApply(t *testing.T) {
+func TestGrace_RejectsInvalidValuesAndDetachedLeases(t *testing.T) {
 	client := New("http://gateway.test", "sk-key")
 	_, negative := client.Acquire(t.Context(), "job", Wait(0), Grace(-time.Second))
 	_, tooLong := client.Acquire(t.Context(), "job", Wait(0), Grace(30*time.Second))

@@ -14,25 +14,26 @@ import (
 	"testing"
 )
 
-// What a balancer does with a request.
+// Actions that the balancer can take on a request.
 const (
 	forward      = "forward"
-	drop         = "drop"          // it had closed the connection
-	dropResponse = "drop response" // the gateway has applied the request
-	timeOut      = "time out"      // it had closed the connection with a 408
+	drop         = "drop"          // close the connection without forwarding the request
+	dropResponse = "drop response" // close the connection after the gateway applies the request
+	timeOut      = "time out"      // close the connection with a 408
 	refuse       = "refuse"
 )
 
-// balancer stands in front of a gateway, and follows a script. After the script, it forwards all requests.
+// balancer is a fake load balancer that applies one scripted action per request. Once the script runs out, it
+// forwards every request to the gateway.
 type balancer struct {
 	FakeGateway
 
 	mu      sync.Mutex
 	script  []string
-	methods []string // the requests since the script was set
+	methods []string // methods of the requests received since the script was set
 }
 
-// startBalancer returns a balancer, and a client that has no connection to it yet.
+// startBalancer returns a balancer and a client that hasn't connected to it yet.
 func startBalancer(t *testing.T) (*balancer, *Client) {
 	t.Helper()
 	b := &balancer{}
@@ -73,8 +74,8 @@ func (b *balancer) next(method string) (action string) {
 	return action
 }
 
-// follow sets the script.
-func (b *balancer) follow(script ...string) {
+// setScript sets the script and clears the recorded requests.
+func (b *balancer) setScript(script ...string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.script = script
@@ -90,23 +91,23 @@ func (b *balancer) wantRequests(t *testing.T, want string) {
 	}
 }
 
-func TestRepeat_AcquireOnBrokenConnection(t *testing.T) {
+func TestRepeat_ResendsAcquireAfterBrokenConnection(t *testing.T) {
 	for name, c := range map[string]struct {
 		script   []string
 		requests string
-		fails    string // a part of the error; empty if the work has to run
+		fails    string // substring of the expected error; empty if the work should run
 	}{
 		"closed while idle":    {script: []string{drop}, requests: "POST POST DELETE"},
 		"closed with a 408":    {script: []string{timeOut}, requests: "POST POST DELETE"},
 		"response lost":        {script: []string{dropResponse}, requests: "POST POST DELETE"},
 		"broken twice":         {script: []string{drop, dropResponse}, requests: "POST POST DELETE", fails: "no response"},
 		"granted, then a 429":  {script: []string{dropResponse, refuse}, requests: "POST POST DELETE", fails: "lock_rate_limited"},
-		"refused with no loss": {script: []string{refuse}, requests: "POST", fails: "lock_rate_limited"},
+		"refused on first try": {script: []string{refuse}, requests: "POST", fails: "lock_rate_limited"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b, client := startBalancer(t)
 			wantHeld(t, client, false) // leaves an idle connection
-			b.follow(c.script...)
+			b.setScript(c.script...)
 
 			ran := false
 			err := client.WithLock(t.Context(), "job", func(context.Context, *Lease) error { ran = true; return nil }, Wait(0))
@@ -120,17 +121,17 @@ func TestRepeat_AcquireOnBrokenConnection(t *testing.T) {
 	}
 }
 
-func TestRepeat_NotOnNewConnection(t *testing.T) {
+func TestRepeat_DoesNotResendIfNewConnectionBreaks(t *testing.T) {
 	b, client := startBalancer(t)
-	b.follow(drop)
+	b.setScript(drop)
 	if _, err := client.Acquire(t.Context(), "job", Wait(0)); err == nil {
-		t.Error("Acquire succeeded, want the error of the broken connection")
+		t.Error("Acquire succeeded, want a connection error")
 	}
 	b.wantRequests(t, "POST DELETE")
 }
 
-// They have probably been closed too.
-func TestRepeat_UsesNoOtherIdleConnection(t *testing.T) {
+// If one idle connection was closed, the others probably were too.
+func TestRepeat_ResendsOnNewConnection(t *testing.T) {
 	b, client := startBalancer(t)
 	var bodies []io.ReadCloser
 	for range 2 { // each unread response keeps its connection busy
@@ -147,21 +148,21 @@ func TestRepeat_UsesNoOtherIdleConnection(t *testing.T) {
 
 	var reused []bool
 	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { reused = append(reused, info.Reused) }}
-	b.follow(drop)
+	b.setScript(drop)
 	_, err := client.AcquireDetached(httptrace.WithClientTrace(t.Context(), trace), "job", Wait(0))
 	if err != nil || !slices.Equal(reused, []bool{true, false}) {
-		t.Errorf("got %v, and these attempts reused a connection: %v; want only the first", err, reused)
+		t.Errorf("AcquireDetached: got error %v and connection reuse per attempt %v, want no error and [true false]", err, reused)
 	}
 }
 
-func TestRepeat_ReleaseDoesNotTakeNextHolderForALoss(t *testing.T) {
+func TestRepeat_ReleaseSucceedsIfLockHasNewHolder(t *testing.T) {
 	b, client := startBalancer(t)
 	lease, err := client.Acquire(t.Context(), "job")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	// The lock gets its next holder, as it can once the first attempt has been applied.
+	// Give the lock to a new holder, which can happen once the gateway has applied the first release attempt.
 	if err := client.Free(t.Context(), "job", lease.FencingToken); err != nil {
 		t.Fatal(err)
 	}
@@ -169,41 +170,41 @@ func TestRepeat_ReleaseDoesNotTakeNextHolderForALoss(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	b.follow(drop)
+	b.setScript(drop)
 	if err := lease.Release(t.Context()); err != nil {
 		t.Errorf("Release returned %v, want no error", err)
 	}
 }
 
-func TestRepeat_SaysWhoHoldsTheLock(t *testing.T) {
+func TestRepeat_ResentAcquireReturnsHeldError(t *testing.T) {
 	b, client := startBalancer(t)
 	if _, err := client.AcquireDetached(t.Context(), "job"); err != nil {
 		t.Fatal(err)
 	}
 
-	b.follow(drop)
+	b.setScript(drop)
 	_, err := client.Acquire(t.Context(), "job", Wait(0))
 	if _, held := errors.AsType[*HeldError](err); !held {
 		t.Errorf("Acquire returned %v, want a HeldError", err)
 	}
 }
 
-// lock_changed would say that the lock wasn't freed.
-func TestRepeat_DoesNotBlameOthersForItsFirstAttempt(t *testing.T) {
+// The first attempt frees the lock, so the retry gets lock_changed. Returning that would imply that Free had no effect.
+func TestRepeat_FreeReturnsConnectionErrorAfterLostResponse(t *testing.T) {
 	b, client := startBalancer(t)
 	lease, err := client.AcquireDetached(t.Context(), "job")
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	b.follow(dropResponse)
+	b.setScript(dropResponse)
 	if err := client.Free(t.Context(), "job", lease.FencingToken); err == nil || hasCode(err, codeChanged) {
-		t.Errorf("Free returned %v, want the error of the broken connection", err)
+		t.Errorf("Free returned %v, want a connection error", err)
 	}
 	b.wantRequests(t, "DELETE DELETE")
 }
 
-func TestRepeat_LeavesWaitsAndJobReportsToTheirCallers(t *testing.T) {
+func TestRepeat_DoesNotResendWaitingAcquiresOrJobReports(t *testing.T) {
 	for _, r := range []request{
 		{method: http.MethodPost, header: map[string]string{"Prefer": "wait=25"}},
 		{method: http.MethodDelete, header: map[string]string{headerJob: "failed"}},
@@ -212,20 +213,20 @@ func TestRepeat_LeavesWaitsAndJobReportsToTheirCallers(t *testing.T) {
 		b, client := startBalancer(t)
 		wantHeld(t, client, false)
 
-		b.follow(dropResponse)
+		b.setScript(dropResponse)
 		r.path = "/locks/job/lease"
 		if err := client.send(t.Context(), r, nil); err == nil {
-			t.Errorf("%s with %v succeeded, want the error of the broken connection", r.method, r.header)
+			t.Errorf("%s with %v succeeded, want a connection error", r.method, r.header)
 		}
 		b.wantRequests(t, r.method)
 	}
 }
 
-func TestRepeat_RenewalThatDoesntWait(t *testing.T) {
+func TestRepeat_ResendsRenewalWithPreferHeader(t *testing.T) {
 	b, client := startBalancer(t)
 	wantHeld(t, client, false)
 
-	b.follow(drop, refuse)
+	b.setScript(drop, refuse)
 	r := request{method: http.MethodPatch, path: "/locks/job/lease", header: map[string]string{"Prefer": "wait=0"}}
 	_ = client.send(t.Context(), r, nil)
 	b.wantRequests(t, "PATCH PATCH")

@@ -43,7 +43,7 @@ type response struct {
 	Text    string
 }
 
-// scriptedGateway is a transport that plays the requests of a scenario.
+// scriptedGateway is a transport that checks requests against a scenario's steps and returns the scripted responses.
 type scriptedGateway struct {
 	t               testing.TB
 	start           time.Time
@@ -54,15 +54,15 @@ type scriptedGateway struct {
 
 	mu        sync.Mutex
 	steps     []step
-	repeating bool              // the first step already had a request
-	requestID string            // of the last request
+	repeating bool              // steps[0] repeats and has already matched a request
+	requestID string            // ID of the last request
 	responded time.Time         // when the last request ended
-	tokens    map[string]string // by path
+	tokens    map[string]string // lock tokens by path
 	ended     time.Time         // when the work returned
-	failed    bool              // it wasn't a success
+	failed    bool              // the work failed or was told to stop
 }
 
-// key returns what the key file has now.
+// key returns the API key that the simulated key file currently holds.
 func (g *scriptedGateway) key() string {
 	if g.newKey > 0 && time.Since(g.start) >= seconds(g.newKey) {
 		return "sk-new"
@@ -70,14 +70,14 @@ func (g *scriptedGateway) key() string {
 	return "sk-key"
 }
 
-func (g *scriptedGateway) noteEnd(failed bool) {
+func (g *scriptedGateway) recordWorkEnd(failed bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.ended = time.Now()
 	g.failed = failed
 }
 
-// jobHeader returns what a request has to say about the job.
+// jobHeader returns the expected X-Volcano-Job header for an operation.
 func (g *scriptedGateway) jobHeader(operation string) (text string) {
 	run := fmt.Sprintf("started=2026-12-17T09:17:32.964Z; ago=%.3f", time.Since(g.ended).Seconds())
 	switch {
@@ -98,7 +98,7 @@ func (g *scriptedGateway) jobHeader(operation string) (text string) {
 	return text
 }
 
-// operations are named by the method, and the path after /locks/nightly-report.
+// operations maps a request's method and its path after /locks/nightly-report to an operation name.
 var operations = map[string]string{
 	"POST /lease": "acquire", "PATCH /lease": "renew", "DELETE /lease": "release", "GET ": "read",
 	"GET .done": "read mark", "DELETE .done": "free mark", "POST .done/lease": "write mark",
@@ -163,7 +163,7 @@ func (g *scriptedGateway) next(r *http.Request) step {
 		g.checkTime(operation, s.At)
 	}
 	if r.Header.Get("Authorization") != "Bearer "+g.key() || operation == "free mark" && r.Header.Get("If-Match") != `"7"` {
-		g.t.Errorf("%s has the headers %v", operation, r.Header)
+		g.t.Errorf("%s has the wrong Authorization or If-Match header: %v", operation, r.Header)
 	}
 	g.checkStandardHeaders(r, operation)
 	if strings.HasSuffix(r.URL.Path, "/lease") {
@@ -216,21 +216,21 @@ func (g *scriptedGateway) checkHeaders(r *http.Request, s step) {
 		g.t.Errorf("%s has the reason %q, want %q", s.Send, reason, s.Reason)
 	}
 	if again := id == g.requestID; again != (s.Again || g.repeating) || !uuidPattern.MatchString(id) {
-		g.t.Errorf("%s has the request id %s after %s", s.Send, id, g.requestID)
+		g.t.Errorf("%s: got request ID %s after %s, want a UUID that is reused only on retries", s.Send, id, g.requestID)
 	}
 	path := strings.NewReplacer(".slot-1", "", ".slot-2", "").Replace(r.URL.Path)
 	if last := g.tokens[path]; last != "" && token != last || !uuidPattern.MatchString(token) {
-		g.t.Errorf("%s has the lock token %s after %s", s.Send, token, last)
+		g.t.Errorf("%s: got lock token %s after %s, want the same UUID each time", s.Send, token, last)
 	}
 	if prefer := r.Header.Get("Prefer"); prefer != s.Prefer {
 		g.t.Errorf("%s has Prefer: %q, want %q", s.Send, prefer, s.Prefer)
 	}
 	holder, ttl := r.Header.Get("X-Volcano-Lock-Holder"), cmp.Or(s.TTL, g.ttl)
 	if s.Send == "acquire" && holder == "" || s.Send == "write mark" && holder != "cron-1 (started 2026-12-17T09:17:32.964Z)" {
-		g.t.Errorf("%s names the holder %q", s.Send, holder)
+		g.t.Errorf("%s has an unexpected holder: %q", s.Send, holder)
 	}
 	if s.Send == "report success" && holder != "cron-1" {
-		g.t.Errorf("the report names the worker %q", holder)
+		g.t.Errorf("success report: got holder %q, want cron-1", holder)
 	}
 	if s.Send == "write mark" {
 		ttl = g.once
@@ -246,7 +246,7 @@ func (g *scriptedGateway) checkHeaders(r *http.Request, s step) {
 	g.requestID, g.tokens[path] = id, token
 }
 
-// finish reports requests that are missing.
+// finish fails the test for each expected request that never arrived.
 func (g *scriptedGateway) finish() {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -15,11 +15,11 @@ import (
 	"time"
 )
 
-// badNetwork is a transport that delays and loses requests and responses. A request can arrive long
+// lossyNetwork is a transport that delays and loses requests and responses. A request can arrive long
 // after the client has stopped waiting for it.
-type badNetwork struct{ http.Handler }
+type lossyNetwork struct{ http.Handler }
 
-func (b badNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
+func (b lossyNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		return nil, err
@@ -44,8 +44,8 @@ func (b badNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// deliver takes the time of a message on its way. It returns false if the message is lost.
-func (badNetwork) deliver() bool {
+// deliver sleeps for a random network delay and reports whether the message arrived.
+func (lossyNetwork) deliver() bool {
 	delay := rand.N(100 * time.Millisecond)
 	if rand.N(4) == 0 {
 		delay = rand.N(20 * time.Second)
@@ -54,7 +54,7 @@ func (badNetwork) deliver() bool {
 	return rand.N(10) > 0
 }
 
-// Workers share a lock for two hours, over a bad network and with wall clocks that are too slow.
+// Workers share a lock for two hours, over a bad network and with wall clocks that run slow.
 func TestWithLock_LetsOneWorkerRunAtATime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Hour)
@@ -68,10 +68,10 @@ func TestWithLock_LetsOneWorkerRunAtATime(t *testing.T) {
 		)
 		work := func(ctx context.Context, lease *Lease) error {
 			if !running.CompareAndSwap(false, true) {
-				t.Error("two workers run at the same time")
+				t.Error("two workers are running at the same time")
 			}
 			if lease.FencingToken <= lastToken {
-				t.Errorf("the fencing token %d comes after %d", lease.FencingToken, lastToken)
+				t.Errorf("got fencing token %d after %d, want a higher one", lease.FencingToken, lastToken)
 			}
 			lastToken = lease.FencingToken
 			runs.Add(1)
@@ -81,7 +81,7 @@ func TestWithLock_LetsOneWorkerRunAtATime(t *testing.T) {
 		}
 		for range 3 {
 			client := New("http://gateway.example.com", "sk-key")
-			client.HTTPClient = &http.Client{Transport: badNetwork{gateway}}
+			client.HTTPClient = &http.Client{Transport: lossyNetwork{gateway}}
 			client.wallClock = func() time.Time { return start.Add(time.Since(start) / 2) }
 			workers.Go(func() {
 				for ctx.Err() == nil {
@@ -92,10 +92,10 @@ func TestWithLock_LetsOneWorkerRunAtATime(t *testing.T) {
 			})
 		}
 		workers.Wait()
-		time.Sleep(2 * time.Minute) // for requests that are still on their way
+		time.Sleep(2 * time.Minute) // let in-flight requests finish
 		t.Logf("%d runs, %d of them lost the lock", runs.Load(), losses.Load())
 		if runs.Load() < 20 {
-			t.Errorf("the workers ran only %d times", runs.Load())
+			t.Errorf("the workers ran only %d times, want at least 20", runs.Load())
 		}
 	})
 }

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// node is what an IP address does with an attempt to connect.
+// node describes how an IP address handles a connection attempt.
 type node struct {
 	takes         time.Duration
 	refuses       bool
@@ -48,7 +48,7 @@ func (n node) dial(ctx context.Context, open *atomic.Int32) (net.Conn, error) {
 	return countedConn{open: open}, nil
 }
 
-func TestRace(t *testing.T) {
+func TestRace_ReturnsFirstConnectionAndClosesOthers(t *testing.T) {
 	live, slow, dead, refusing := node{}, node{takes: 9 * time.Second}, node{takes: time.Hour}, node{refuses: true}
 
 	for name, c := range map[string]struct {
@@ -56,13 +56,13 @@ func TestRace(t *testing.T) {
 		takes time.Duration
 		err   error
 	}{
-		"two dead addresses":       {[]node{dead, dead, live}, 500 * time.Millisecond, nil},
-		"a refusal costs no time":  {[]node{refusing, live}, 0, nil},
-		"one slow address":         {[]node{slow}, slow.takes, nil},
-		"earlier attempts go on":   {[]node{slow, dead, refusing}, slow.takes, nil},
-		"a late success is closed": {[]node{{takes: time.Second, ignoresCancel: true}, live}, 250 * time.Millisecond, nil},
-		"all refuse":               {[]node{refusing, refusing}, 0, errRefused},
-		"all are dead":             {[]node{dead, dead}, time.Minute, context.DeadlineExceeded},
+		"two dead addresses":        {[]node{dead, dead, live}, 500 * time.Millisecond, nil},
+		"a refusal adds no delay":   {[]node{refusing, live}, 0, nil},
+		"one slow address":          {[]node{slow}, slow.takes, nil},
+		"earlier attempts continue": {[]node{slow, dead, refusing}, slow.takes, nil},
+		"late connection is closed": {[]node{{takes: time.Second, ignoresCancel: true}, live}, 250 * time.Millisecond, nil},
+		"all refuse":                {[]node{refusing, refusing}, 0, errRefused},
+		"all are dead":              {[]node{dead, dead}, time.Minute, context.DeadlineExceeded},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -80,7 +80,7 @@ func TestRace(t *testing.T) {
 					return c.nodes[i].dial(ctx, &open)
 				})
 				if took := time.Since(start); took != c.takes || !errors.Is(err, c.err) {
-					t.Errorf("connecting ended after %v with %v, want %v and %v", took, err, c.takes, c.err)
+					t.Errorf("race returned after %v with error %v, want %v and %v", took, err, c.takes, c.err)
 				}
 
 				if err == nil {
@@ -88,7 +88,7 @@ func TestRace(t *testing.T) {
 				}
 				time.Sleep(time.Minute)
 				if open.Load() != 0 {
-					t.Errorf("%d connections stay open, want none", open.Load())
+					t.Errorf("%d connections are still open, want none", open.Load())
 				}
 			})
 		})
@@ -103,17 +103,17 @@ func TestAlternateFamilies(t *testing.T) {
 
 	want := []net.IPAddr{ips[0], ips[3], ips[1], ips[2]}
 	if got := alternateFamilies(ips); fmt.Sprint(got) != fmt.Sprint(want) {
-		t.Errorf("the order of %v is %v, want %v", ips, got, want)
+		t.Errorf("alternateFamilies(%v) = %v, want %v", ips, got, want)
 	}
 }
 
-// The client relies on both types. The name is invalid, so no DNS server is asked.
+// The client checks for both error types. The hostname is invalid, so the test never queries a DNS server.
 func TestDialContext_UnknownHostIsADialError(t *testing.T) {
 	_, err := DialContext(t.Context(), "tcp", "no..host:80")
 
 	op, isOp := errors.AsType[*net.OpError](err)
 	_, isDNS := errors.AsType[*net.DNSError](err)
 	if !isOp || op.Op != "dial" || !isDNS {
-		t.Errorf("dialing an unknown host returned %#v, want a DNSError in the OpError of a dial", err)
+		t.Errorf("dialing an unknown host returned %#v, want a dial OpError that wraps a DNSError", err)
 	}
 }
