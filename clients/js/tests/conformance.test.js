@@ -1,4 +1,4 @@
-// Plays the scenarios that all clients must pass. ../../conformance/README.md describes them.
+// Runs the scenarios that all clients must pass. ../../conformance/README.md describes them.
 
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,19 +12,19 @@ import { inVirtualTime } from './virtual-time.js'
 
 const suite = JSON.parse(readFileSync(new URL('../../conformance/scenarios.json', import.meta.url), 'utf8'))
 
-const folder = mkdtempSync(join(tmpdir(), 'conformance-'))
-const keyFile = join(folder, 'key')
-after(() => rmSync(folder, { recursive: true }))
+const dir = mkdtempSync(join(tmpdir(), 'conformance-'))
+const keyFile = join(dir, 'key')
+after(() => rmSync(dir, { recursive: true }))
 
 for (const scenario of suite.scenarios) {
   test(scenario.name, (t) => inVirtualTime(t, (clock) => play(t, scenario, clock)))
 }
 
-const errorOfWork = new Error('the work failed')
+const workError = new Error('the work failed')
 
 const isResult = {
   ok: (error) => error === undefined,
-  'work failed': (error) => error === errorOfWork,
+  'work failed': (error) => error === workError,
   lost: (error) => error instanceof LockLostError,
   held: (error) => error instanceof LockHeldError && error.holder === 'cron-2 pid 4711' && error.acquiredAt < error.availableAt,
   error: (error, status) => error instanceof (status ? ResponseError : Error) && !(error instanceof LockHeldError) && error.status === status,
@@ -42,7 +42,7 @@ const isResult = {
 const isWithin = (time, [from, to]) => time > from - 0.01 && time < to + 0.01
 
 async function play(t, { ttl, wait, once, every, overdue, slots, work = {}, ...scenario }, clock) {
-  const problems = [] // The client would catch errors that the gateway throws.
+  const problems = [] // collected rather than thrown, because the client would catch errors from the fake gateway
   const check = (ok, problem) => { if (!ok) problems.push(`after ${clock.time} s: ${problem}`) }
   for (const { at, moves } of scenario.wall_clock ?? []) setTimeout(() => { clock.offset = moves }, at * 1000)
   const job = { period: once ?? every / 2, overdue: scenario.corrected_overdue ?? overdue ?? 1.5 * every, failed: false }
@@ -62,35 +62,35 @@ async function play(t, { ttl, wait, once, every, overdue, slots, work = {}, ...s
     if (!job.period) return locks.withLock('nightly-report', options, action)
     const run = await locks.once('nightly-report', { ...options, period: once, every, overdue, holder: 'cron-1' }, action)
     const by = { done: 'cron-2', running: 'cron-2 pid 4711' }[scenario.result] ?? 'cron-1'
-    check(run.ran === (by === 'cron-1') && run.by === by && Boolean(run.unwatched) === (scenario.result === 'unwatched'), JSON.stringify(run))
-    check(run.offSchedule === scenario.off_schedule, JSON.stringify(run))
-    check(scenario.result === 'running' ? run.startedAt && !run.endedAt : run.startedAt <= run.endedAt, JSON.stringify(run))
+    check(run.ran === (by === 'cron-1') && run.by === by && Boolean(run.unwatched) === (scenario.result === 'unwatched'), `unexpected run: ${JSON.stringify(run)}`)
+    check(run.offSchedule === scenario.off_schedule, `unexpected run: ${JSON.stringify(run)}`)
+    check(scenario.result === 'running' ? run.startedAt && !run.endedAt : run.startedAt <= run.endedAt, `unexpected run: ${JSON.stringify(run)}`)
   }
 
   const error = await call(async ({ signal, lease }) => {
-    check(work.takes, 'the work was started')
-    check(lease.fencingToken === Number.MAX_SAFE_INTEGER, `the fencing token is ${lease.fencingToken}`)
-    check(lease.slot === scenario.slot && lease.name === `nightly-report${slots ? `.slot-${scenario.slot}` : ''}`, `the lease is ${lease.name}`)
+    check(work.takes, 'the work started, want it not to run')
+    check(lease.fencingToken === Number.MAX_SAFE_INTEGER, `the fencing token is ${lease.fencingToken}, want 2^53-1`)
+    check(lease.slot === scenario.slot && lease.name === `nightly-report${slots ? `.slot-${scenario.slot}` : ''}`, `the work got the wrong lease: ${lease.name}, slot ${lease.slot}`)
     const ignore = onAbort(signal, () => { told = clock.time })
     await sleep(work.takes * 1000, { signal: work.ignores_loss ? undefined : signal })
     ignore()
     Object.assign(job, { ended: clock.time, failed: work.fails || scenario.told })
-    if (work.fails) throw Object.assign(errorOfWork, { exitCode: work.exit_code })
+    if (work.fails) throw Object.assign(workError, { exitCode: work.exit_code })
   }).catch((error) => error)
 
   check(isResult[scenario.result](error, scenario.status), `got ${error}, want the result "${scenario.result}"`)
-  check(error?.position === scenario.position && /, 3rd in line$/.test(error) === (scenario.position === 3), `the position in ${error}`)
-  check(scenario.told ? isWithin(told, scenario.told) : told === undefined, `the work was told after ${told} s`)
+  check(error?.position === scenario.position && /, 3rd in line$/.test(error) === (scenario.position === 3), `wrong queue position in ${error}, want ${scenario.position}`)
+  check(scenario.told ? isWithin(told, scenario.told) : told === undefined, `the work was told to stop after ${told} s, want ${scenario.told ?? 'never'}`)
   const warnings = scenario.warned ?? []
-  check(warned.length === warnings.length && warned.every((time, i) => isWithin(time, warnings[i])), `warnings of refused renewals after [${warned}] s`)
-  check(isWithin(clock.time, scenario.returns ?? [0, Infinity]), 'the call returned')
-  check(gateway.isDone(), 'a request is missing')
+  check(warned.length === warnings.length && warned.every((time, i) => isWithin(time, warnings[i])), `warned about refused renewals at [${warned}] s, want ${JSON.stringify(warnings)}`)
+  check(isWithin(clock.time, scenario.returns ?? [0, Infinity]), `the call returned, want it to return within [${scenario.returns}] s`)
+  check(gateway.isDone(), 'an expected request was never sent')
   assert.deepEqual(problems, [])
 }
 
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/
 
-// Operations are named by the method, and the path after /locks/nightly-report.
+// Maps a request's method and its path after /locks/nightly-report to an operation name.
 const operations = {
   'POST /lease': 'acquire', 'PATCH /lease': 'renew', 'DELETE /lease': 'release', 'GET ': 'read',
   'GET .done': 'read mark', 'DELETE .done': 'free mark', 'POST .done/lease': 'write mark',
@@ -105,11 +105,11 @@ const failures = {
 
 function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
   let next = 0 // the index of the next step
-  let repeating = false // that step already had a request
+  let repeating = false // whether that step repeats and has already matched a request
   const last = {} // the last request: its id, and when it ended
   const tokens = {} // the lock token for each URL
 
-  // checkJob checks what a request says about the job.
+  // checkJob checks a request's X-Volcano-Job header.
   function checkJob(operation, { 'X-Volcano-Job': header = '', 'X-Volcano-Lock-Holder': worker }) {
     const run = 'started=2026-12-17T09:17:32.964Z; ago='
     const texts = { acquire: 'start', 'report success': `succeeded; period=${Math.ceil(job.period)}; ${run}`, release: job.failed && `failed; ${run}` }
@@ -117,7 +117,7 @@ function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
     const want = job.period && texts[operation] ? texts[operation] + overdue : ''
     const [, ago] = /ago=([\d.]+)/.exec(header) ?? []
     check(header.replace(/(?<=ago=)[\d.]+/, '') === want, `${operation} has X-Volcano-Job: ${header}, want ${want}`)
-    check(!ago || (isWithin(clock.time - ago, [job.ended, job.ended]) && worker === 'cron-1'), `${worker} says that the run ended ${ago} s ago`)
+    check(!ago || (isWithin(clock.time - ago, [job.ended, job.ended]) && worker === 'cron-1'), `${worker} reported that the run ended ${ago} s ago, want cron-1 and an end at ${job.ended} s`)
   }
 
   function checkLeaseRequest({ send: operation, again, prefer, reason, ttl: seconds = ttl }, url, headers, body) {
@@ -125,13 +125,13 @@ function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
     checkJob(operation, headers)
     check(headers['X-Volcano-Job-Reason'] === reason, `${operation} has the reason ${headers['X-Volcano-Job-Reason']}, want ${reason}`)
     const isMark = operation === 'write mark'
-    check(uuid.test(id) && (repeating || Boolean(again)) === (id === last.id), `${operation} has the request id ${id} after ${last.id}`)
-    check(uuid.test(token) && token === (tokens[url] ??= token), `${operation} has the lock token ${token} after ${tokens[url]}`)
+    check(uuid.test(id) && (repeating || Boolean(again)) === (id === last.id), `${operation} has the request id ${id} after ${last.id}, want a UUID reused only on retries`)
+    check(uuid.test(token) && token === (tokens[url] ??= token), `${operation} has the lock token ${token} after ${tokens[url]}, want the same UUID each time`)
     check(headers.Prefer === prefer, `${operation} has Prefer: ${headers.Prefer}, want ${prefer}`)
     check(operation !== 'acquire' || holder, 'acquire names no holder')
-    check(!isMark || holder === 'cron-1 (started 2026-12-17T09:17:32.964Z)', `the mark's holder is ${holder}`)
+    check(!isMark || holder === 'cron-1 (started 2026-12-17T09:17:32.964Z)', `the mark has an unexpected holder: ${holder}`)
     const lease = JSON.stringify({ ttl_seconds: isMark ? job.period : seconds, slots: operation === 'acquire' ? slots : undefined })
-    check(body === (/^(release|report)/.test(operation) ? undefined : lease), `${operation} has the body ${body}`)
+    check(body === (/^(release|report)/.test(operation) ? undefined : lease), `${operation} has an unexpected body: ${body}`)
     last.id = id
   }
 
@@ -147,12 +147,12 @@ function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
     if (step?.send !== operation) throw new TypeError('fetch failed')
 
     const isOnTime = repeating ? isWithin(clock.time - last.end, step.every ?? [0.1, 1]) : isWithin(clock.time, step.at)
-    check(isOnTime, `${operation}, want it at ${step.at}`)
+    check(isOnTime, `got ${operation}, want it at ${step.at}`)
     check(headers.Authorization === `Bearer ${readFileSync(keyFile)}` && redirect === 'manual', `${operation} has the wrong credential, or follows redirects`)
     for (const [name, want] of [['User-Agent', 'project-locks-js'], ['Content-Type', body && 'application/json']]) {
       check(headers[name] === want, `${operation} has ${name}: ${headers[name]}, want ${want}`)
     }
-    check(operation !== 'free mark' || headers['If-Match'] === '"7"', 'it frees any mark')
+    check(operation !== 'free mark' || headers['If-Match'] === '"7"', 'free mark lacks If-Match: "7", so it could free any mark')
     if (url.endsWith('/lease')) checkLeaseRequest(step, url.replace(/\.slot-\d/, ''), headers, body)
 
     repeating = step.until !== undefined

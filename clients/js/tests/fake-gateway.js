@@ -1,6 +1,6 @@
-// FakeGateway keeps locks in memory, by the rules of the gateway. Its fetch responds at once.
+// FakeGateway is an in-memory lock server that follows the gateway's rules. Its fetch responds immediately.
 export class FakeGateway {
-  requests = [] // the methods so far
+  requests = [] // methods of the requests received so far
   #locks = new Map()
   #lastToken = 0
 
@@ -31,7 +31,7 @@ export class FakeGateway {
     return performance.now() < this.#locks.get(name)?.ends + 1000
   }
 
-  // takeAway frees a lock like an operator.
+  // takeAway force-frees a lock, as an operator would.
   takeAway(name) {
     this.#locks.delete(name)
   }

@@ -1,4 +1,4 @@
-// Runs the client against the real gateway, which needs Go to be built.
+// Runs the client against a real gateway. Building the gateway requires Go.
 
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
@@ -14,31 +14,31 @@ import { promisify } from 'node:util'
 import { LockHeldError, LockLostError, Locks } from '../index.js'
 
 const run = promisify(execFile)
-const packageFolder = fileURLToPath(new URL('..', import.meta.url))
+const packageDir = fileURLToPath(new URL('..', import.meta.url))
 
-let folder // for the gateway and its data
-let gateway // the process
+let dir // holds the gateway binary and its data
+let gateway // the gateway process
 let url
 let key
 let locks
 
 before(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'locks-'))
-  await run('go', ['build', '-C', join(packageFolder, '../..'), '-ldflags=-w', '-o', join(folder, 'gateway'), './cmd/gateway'])
+  dir = await mkdtemp(join(tmpdir(), 'locks-'))
+  await run('go', ['build', '-C', join(packageDir, '../..'), '-ldflags=-w', '-o', join(dir, 'gateway'), './cmd/gateway'])
   await start('127.0.0.1:0')
   locks = new Locks({ url, key })
 })
 
 after(async () => {
   await kill()
-  await rm(folder, { recursive: true })
+  await rm(dir, { recursive: true })
 })
 
 async function start(address) {
   const env = { GATEWAY_ADDR: address, GATEWAY_ADMIN_ADDR: '127.0.0.1:0', GATEWAY_STORE_TIMEOUT: '20s' }
-  gateway = spawn(join(folder, 'gateway'), ['dev', '--data', join(folder, 'data')], { env, stdio: ['ignore', 'pipe', 'inherit'] })
+  gateway = spawn(join(dir, 'gateway'), ['dev', '--data', join(dir, 'data')], { env, stdio: ['ignore', 'pipe', 'inherit'] })
   for (let text = ''; !text.includes('/env\n');) text += await once(gateway.stdout, 'data')
-  const variables = await readFile(join(folder, 'data', 'env'), 'utf8')
+  const variables = await readFile(join(dir, 'data', 'env'), 'utf8')
   ;[, url] = /LOCKS_URL=(\S+)/.exec(variables)
   ;[, key] = /LOCKS_KEY=(\S+)/.exec(variables)
 }
@@ -48,14 +48,14 @@ async function kill() {
   await once(gateway, 'exit')
 }
 
-// runScript runs a program in a process of its own, and returns what it prints.
+// runScript runs code in a separate Node process and returns its stdout.
 async function runScript(code) {
   const env = { LOCKS_URL: url, LOCKS_KEY: key }
-  const { stdout } = await run(process.execPath, ['--input-type=module', '--eval', code], { cwd: packageFolder, env, timeout: 90_000 })
+  const { stdout } = await run(process.execPath, ['--input-type=module', '--eval', code], { cwd: packageDir, env, timeout: 90_000 })
   return stdout
 }
 
-test('withLock: survives a restart of the gateway, and learns that an operator has freed the lock', async () => {
+test('withLock: survives a gateway restart and detects that an operator freed the lock', async () => {
   const work = locks.withLock('job', { ttl: 12, holder: 'cron-2' }, async ({ signal, lease }) => {
     const { expiresAt } = await locks.get('job')
     await kill()
@@ -73,7 +73,7 @@ test('withLock: survives a restart of the gateway, and learns that an operator h
 })
 
 test('README: the example works', async () => {
-  const readme = await readFile(join(packageFolder, 'README.md'), 'utf8')
+  const readme = await readFile(join(packageDir, 'README.md'), 'utf8')
   const [, example] = /```js\n([^]*?)```/.exec(readme)
   const output = await runScript(`
     const createReport = async ({ signal }) => signal.aborted
@@ -89,14 +89,14 @@ test('acquire: lets the process exit', async () => {
   assert((await locks.get('forgotten')).held)
 })
 
-test("withLock: doesn't wait for itself", async () => {
+test('withLock: rejects a nested call for the same lock', async () => {
   const inner = ({ signal }) => locks.withLock('outer', { signal, wait: 30 }, assert.fail)
   await assert.rejects(locks.withLock('outer', ({ signal }) => locks.withLock('middle', { signal }, inner)), /wait for itself/)
 })
 
 test('slow cases', { concurrency: true }, (t) => Promise.all([
-  // The event loop doesn't turn at all, so only the thread can renew the lease. The TTL is long because a busy
-  // machine takes many seconds to start that thread.
+  // The event loop is blocked throughout, so only the renewal thread can renew the lease. The TTL is long because a
+  // busy machine can take many seconds to start that thread.
   t.test('withLock: keeps the lock during synchronous steps', () => runScript(`
     import { Locks } from '@project-locks/client'
     await new Locks({ url: process.env.LOCKS_URL, key: process.env.LOCKS_KEY }).withLock('busy', { ttl: 30 }, ({ signal }) => {
@@ -106,16 +106,16 @@ test('slow cases', { concurrency: true }, (t) => Promise.all([
       }
     })`)),
   t.test('package: holds a lock from an ES module, Jest and TypeScript', async () => {
-    await usePackage(packageFolder)
-    await usePackage(join(packageFolder, '../..')) // what npm installs from git
+    await usePackage(packageDir)
+    await usePackage(join(packageDir, '../..')) // what npm installs from git
   })
 ]))
 
 async function usePackage(source) {
-  const cwd = await mkdtemp(join(folder, 'user-'))
+  const cwd = await mkdtemp(join(dir, 'user-'))
   const options = { cwd, env: { ...process.env, LOCKS_URL: url, LOCKS_KEY: key } }
-  const modules = join(packageFolder, 'node_modules')
-  await cp(join(packageFolder, 'tests/user'), cwd, { recursive: true })
+  const modules = join(packageDir, 'node_modules')
+  await cp(join(packageDir, 'tests/user'), cwd, { recursive: true })
   await run('npm', ['install', '--install-links', '--offline', '--no-audit', source], options) // packs it first
   await run(join(modules, '.bin/jest'), [], options)
   await run(join(modules, '.bin/tsc'), ['--strict', '--module', 'node16', '--target', 'es2022', '--typeRoots', join(modules, '@types'), '--types', 'node', 'typed.ts'], options)

@@ -1,4 +1,4 @@
-// A renewal depends on the gateway, and on as little else as possible.
+// Checks that DNS and connection failures disrupt renewals as little as possible.
 
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -17,7 +17,7 @@ import { Gateway } from '../src/gateway.js'
 
 const renewal = { method: 'PATCH', path: '/locks/job/lease', timeout: 20_000 }
 const renewed = { fencing_token: 7 }
-const skip = process.platform !== 'linux' && 'only Linux has further loopback addresses, and drops packets if a backlog is full'
+const skip = process.platform !== 'linux' && 'only Linux has extra loopback addresses and drops packets if a backlog is full'
 
 beforeEach(() => {
   silent.length = 0
@@ -25,7 +25,7 @@ beforeEach(() => {
 })
 
 /**
- * Starts a gateway that grants everything. It never closes a connection, and ignores those that a test has dropped.
+ * Starts a gateway that grants everything. It never closes a connection, and ignores requests on those marked isDropped.
  * @param {import('node:test').TestContext} t
  */
 async function startGateway(t, host = '127.0.0.1') {
@@ -44,7 +44,7 @@ async function startGateway(t, host = '127.0.0.1') {
 }
 
 /**
- * Gives every name these addresses.
+ * Makes every hostname resolve to these addresses.
  * @param {import('node:test').TestContext} t
  * @param {string[]} addresses
  */
@@ -54,7 +54,7 @@ function resolveTo(t, ...addresses) {
 }
 
 /**
- * Returns a port at which an address drops packets, because its listener's thread stands still and its backlog is full.
+ * Returns a port on host that drops packets, because the listener's thread is blocked and its backlog is full.
  * @param {import('node:test').TestContext} t
  * @param {string} host
  */
@@ -75,7 +75,7 @@ async function listenSilently(t, host, wanted = 0) {
   return port
 }
 
-test('idle connection: stays when another request times out during its lookup', async (t) => {
+test('idle connection: stays open when another request times out during DNS lookup', async (t) => {
   const { client } = await startGateway(t)
   const resolver = resolveTo(t, '127.0.0.1')
   await client.send(renewal)
@@ -87,7 +87,7 @@ test('idle connection: stays when another request times out during its lookup', 
   assert.deepEqual(await client.send(renewal), renewed)
 })
 
-test('idle connections: a timeout closes all to its gateway, and none to another', async (t) => {
+test('idle connections: a timeout closes only the connections to that gateway', async (t) => {
   const [dropping, other] = [await startGateway(t), await startGateway(t)]
   resolveTo(t, '127.0.0.1')
   await Promise.all([dropping, dropping, dropping, other].map(({ client }) => client.send(renewal)))
@@ -110,7 +110,7 @@ for (const first of ['refuses', 'is silent too']) {
 
     const error = await new Gateway({ url: `http://gateway.test:${port}`, key: 'sk-key' }).send(renewal).catch((error) => error)
     assert.match(error.message, /^no response: connecting to 127.0.0.2 has failed, and 127.0.0.3 is silent$/)
-    assert(hadNoEffect(error), 'the request counts as sent')
+    assert(hadNoEffect(error), 'hadNoEffect is false, want true for a request that never connected')
   })
 }
 

@@ -1,4 +1,4 @@
-// The limits of the probes that follow a 502, 503 or 504. e2e/connections shows that they keep locks.
+// Tests the limits on the probes sent after a 502, 503 or 504. e2e/connections checks that probes prevent lost locks.
 
 import assert from 'node:assert/strict'
 import dns from 'node:dns'
@@ -14,7 +14,7 @@ const renewal = { method: 'PATCH', path: '/locks/job/lease' }
 beforeEach(() => { http.globalAgent = new http.Agent() }) // without a proxy from the environment
 
 /**
- * Starts a server that gives 503 to renewals, and this response to probes. Only the test moves the clock.
+ * Starts a server that responds to renewals with 503 and to probes with status and body. Only the test advances the clock.
  * @param {import('node:test').TestContext} t
  */
 async function start(t, { status = 200, body = '{"held":true}', fetch } = {}) {
@@ -37,7 +37,7 @@ async function start(t, { status = 200, body = '{"held":true}', fetch } = {}) {
   const client = new Gateway({ url: `http://gateway.test:${server.address().port}`, key: 'sk-key', fetch })
   const sockets = () => connect.mock.calls.map(({ result }) => result)
 
-  // renewAt returns the number of the renewal's connection, once a probe has ended too.
+  // renewAt sends a renewal at the given time, waits for any probe to finish, and returns the renewal's connection index.
   const renewAt = async (now) => {
     time = now
     const { code } = await client.send(renewal).catch((error) => error)
@@ -52,8 +52,8 @@ for (const [who, status, body, used, open] of [
   ['a gateway', 200, '{"held":true}', [0, 1, 1, 2], [true, false, true]],
   ['a gateway', 429, '{"code":"lock_rate_limited"}', [0, 1, 1, 2], [true, false, true]],
   ['a gateway', 503, '{"code":"lock_service_unavailable"}', [0, 0, 0, 0], [true, false, false]],
-  ['a stranger', 200, '{}', [0, 0, 0, 0], [true, false, false]],
-  ['a stranger', 404, '', [0, 0, 0, 0], [true, false, false]]
+  ['another server', 200, '{}', [0, 0, 0, 0], [true, false, false]],
+  ['another server', 404, '', [0, 0, 0, 0], [true, false, false]]
 ]) {
   test(`probe: after a ${status} from ${who}, renewals use the connections ${used}`, async (t) => {
     const { client, sockets, renewAt } = await start(t, { status, body })
@@ -64,21 +64,21 @@ for (const [who, status, body, used, open] of [
   })
 }
 
-test("probe: none with the program's own agent", async (t) => {
+test('probe: is not sent with a custom agent', async (t) => {
   http.globalAgent = new (class extends http.Agent {})({ keepAlive: true })
   const { sockets, renewAt } = await start(t)
   await renewAt(0)
   assert.equal(sockets().length, 1)
 })
 
-test("probe: none with the caller's fetch", async (t) => {
+test('probe: is not sent with a custom fetch', async (t) => {
   const fetch = t.mock.fn(async () => new Response('', { status: 503 }))
   const { sockets, renewAt } = await start(t, { fetch })
   await renewAt(0)
   assert.deepEqual([fetch.mock.callCount(), sockets().length], [1, 0])
 })
 
-test('probe: none while the lookup of an earlier one hangs', async (t) => {
+test('probe: is not sent while an earlier probe is stuck in DNS lookup', async (t) => {
   const { resolver, sockets, renewAt } = await start(t, { status: 503 })
   await renewAt(0)
 

@@ -1,4 +1,4 @@
-// Names that users rely on. compat/ checks that index.d.ts still declares them, and types.ts uses their members.
+// Checks the exports that users rely on. compat/ checks that index.d.ts still declares them, and types.ts uses their members.
 
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'

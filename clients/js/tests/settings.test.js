@@ -7,11 +7,11 @@ import { test } from 'node:test'
 import { Locks } from '../index.js'
 import { reply } from './fake-gateway.js'
 
-// fetch returns the URL and the credential of the request as the lock's holder.
+// fetch echoes the request's URL and Authorization header in the holder field.
 const fetch = async (url, { headers }) => reply(200, { held: true, holder: `${url} ${headers.Authorization}` })
 const wantKey = async (locks, key) => assert.equal((await locks.get('job')).holder, `https://a.example/locks/job Bearer ${key}`)
 
-test('Locks: reads settings as they were meant', async () => {
+test('Locks: cleans up a pasted URL and key', async () => {
   for (const [url, key] of [
     ['"https://a.example/"', "'sk-key'"],
     ['\ufeffhttps://a.example\r', '\ufeffsk-key\r\n'],
@@ -22,10 +22,10 @@ test('Locks: reads settings as they were meant', async () => {
   }
 })
 
-test('keyFile: follows a rotation', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'locks-'))
-  t.after(() => rmSync(folder, { recursive: true }))
-  const options = { url: 'https://a.example', keyFile: join(folder, 'token'), fetch }
+test('keyFile: picks up a rotated key', async (t) => {
+  const dir = mkdtempSync(join(tmpdir(), 'locks-'))
+  t.after(() => rmSync(dir, { recursive: true }))
+  const options = { url: 'https://a.example', keyFile: join(dir, 'token'), fetch }
   assert.throws(() => new Locks(options), { message: "the key file can't be used: ENOENT" })
   writeFileSync(options.keyFile, 'k0')
   const locks = new Locks(options)

@@ -1,4 +1,4 @@
-// Only checked by tsc, never run: uses everything that index.d.ts describes.
+// Uses everything that index.d.ts declares. This file is type-checked by tsc but never run.
 
 import { type Lease, type Lock, LockHeldError, LockLostError, Locks, ResponseError } from '../index.js'
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { setImmediate } from 'node:timers/promises'
 
-// inVirtualTime runs a test whose clocks jump to the next timer as soon as nothing else happens. The
-// test can read clock.time, in seconds since the start, and change clock.offset, by which the wall
-// clock differs from the others. At the end, no timer may be left.
+// inVirtualTime runs a test with fake clocks that jump to the next timer whenever the test is idle. The
+// test can read clock.time (seconds since the start) and set clock.offset (seconds by which the wall
+// clock is ahead of the monotonic clock). The test fails if any timers are still pending at the end.
 export async function inVirtualTime(t, play) {
   const clock = { time: 0, offset: 0 }
   const timers = new Set()
@@ -22,11 +22,11 @@ export async function inVirtualTime(t, play) {
   result.then(end, end)
   while (await setImmediate(true) && !over) {
     const next = [...timers].sort((a, b) => a.at - b.at)[0]
-    assert(next, 'nothing is left to wait for, but the test goes on')
+    assert(next, 'the test is stuck: it has not finished and no timers are pending')
     timers.delete(next)
     clock.time = next.at
     next.callback()
   }
   await result
-  assert.equal(timers.size, 0, 'timers are left')
+  assert.equal(timers.size, 0, 'timers are still pending after the test')
 }
