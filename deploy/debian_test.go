@@ -22,23 +22,24 @@ func packagedPolicy(t *testing.T) string {
 	return ""
 }
 
-// The documentation uses the ids of the example policy, so users end up with projects that have them.
-func TestInstalledPolicies_NameNoProject(t *testing.T) {
+// Users copy the example policy's project IDs from the manual, so an installed policy that listed them would apply to
+// real projects.
+func TestInstalledPolicies_ListNoProjects(t *testing.T) {
 	for _, text := range []string{packagedPolicy(t), kubernetes(t).policy} {
 		var policy struct{ Projects map[string]any }
 		if err := yaml.Unmarshal([]byte(text), &policy); err != nil || len(policy.Projects) > 0 {
-			t.Errorf("projects: %v, %v", policy.Projects, err)
+			t.Errorf("parsing an installed policy: got projects %v and error %v, want neither", policy.Projects, err)
 		}
 	}
 }
 
-// Messages cite pages like docs/outages.md.
+// The manual must ship with the gateway, because the gateway's messages cite pages like docs/outages.md.
 func TestManual_IsShipped(t *testing.T) {
-	const folder = "/usr/share/doc/gateway"
+	const dir = "/usr/share/doc/gateway"
 	for path, line := range map[string]string{
 		"deploy/package":          "cp -r dist/manual/. ",
-		"deploy/debian/nfpm.yaml": "src: dist/manual, dst: " + folder + ", type: tree",
-		"Dockerfile":              "COPY docs " + folder + "/docs",
+		"deploy/debian/nfpm.yaml": "src: dist/manual, dst: " + dir + ", type: tree",
+		"Dockerfile":              "COPY docs " + dir + "/docs",
 	} {
 		if !strings.Contains(read(t, path), line) {
 			t.Errorf("%s doesn't ship the manual: it lacks %q", path, line)

@@ -1,4 +1,4 @@
-// Package deploy tests that the files for running a gateway match what the gateway accepts.
+// Package deploy tests that the deployment files are consistent with what the gateway accepts.
 package deploy
 
 import (
@@ -22,7 +22,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// read reads a file of the repository.
+// read returns the contents of a file, given its path from the repository root.
 func read(t *testing.T, path string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", path))
@@ -59,14 +59,14 @@ func run(t *testing.T, program string, args ...string) string {
 	return strings.TrimSpace(string(out))
 }
 
-// deployment is what a file tells the gateway, and how long the gateway may take to shut down.
+// deployment holds the environment, policy and shutdown grace period that a deployment gives the gateway.
 type deployment struct {
 	environment map[string]string
 	policy      string
 	grace       time.Duration
 }
 
-// variables finds assignments at the start of lines, also in a unit's Environment=.
+// variables returns the GATEWAY_ assignments that start a line after the prefix pattern, such as a unit's Environment=.
 func variables(text, prefix string) map[string]string {
 	found := map[string]string{}
 	for _, m := range regexp.MustCompile(`(?m)^`+prefix+`(GATEWAY_\w+)=(\S*)`).FindAllStringSubmatch(text, -1) {
@@ -134,7 +134,7 @@ func compose(t *testing.T) deployment {
 	return deployment{gateway.Environment, read(t, "deploy/policy/policy.yaml"), gateway.Grace}
 }
 
-// docker is the image, started by the manual's docker run.
+// docker returns the deployment that results from starting the image with the manual's docker run command.
 func docker(t *testing.T) deployment {
 	t.Helper()
 	grace := 10 * time.Second // Docker's default
@@ -151,11 +151,11 @@ func docker(t *testing.T) deployment {
 
 func TestDeployments_HaveValidSettings(t *testing.T) {
 	for name, d := range map[string]deployment{
-		"Kubernetes":                   kubernetes(t),
-		"Compose":                      compose(t),
-		"systemd":                      systemd(t, "(?:Environment=)?"),
-		"systemd, all lines activated": systemd(t, "(?:#|Environment=)?"),
-		"Dockerfile":                   docker(t),
+		"Kubernetes":                     kubernetes(t),
+		"Compose":                        compose(t),
+		"systemd":                        systemd(t, "(?:Environment=)?"),
+		"systemd, all lines uncommented": systemd(t, "(?:#|Environment=)?"),
+		"Dockerfile":                     docker(t),
 	} {
 		t.Run(name, func(t *testing.T) {
 			if len(d.environment) == 0 || d.policy == "" {
@@ -180,13 +180,13 @@ func TestDeployments_HaveValidSettings(t *testing.T) {
 				t.Errorf("gateway check --strict would fail: %q", warnings)
 			}
 			if longest := settings.ShutdownDelay + settings.ShutdownTimeout; longest >= d.grace {
-				t.Errorf("killed after %v, but a shutdown may take %v", d.grace, longest)
+				t.Errorf("the gateway is killed after %v, but a shutdown may take %v", d.grace, longest)
 			}
 		})
 	}
 }
 
-func TestCompose_NeedsAKeyAndLimitsItsExample(t *testing.T) {
+func TestCompose_RequiresKeyAndRateLimitsExampleProject(t *testing.T) {
 	p, err := policy.Parse("policy.yaml", []byte(compose(t).policy))
 	if err != nil {
 		t.Fatal(err)
@@ -196,7 +196,7 @@ func TestCompose_NeedsAKeyAndLimitsItsExample(t *testing.T) {
 		t.Errorf("the routes are %+v, want only / with auth: required, because the port is open on every interface", routes)
 	}
 	if limit := p.Project(p.IDs()[0]).RequestsPerMinute; limit == 0 || limit > 100 {
-		t.Errorf("the example project has requests_per_minute: %d, want a limit of at most 100, which is easy to try", limit)
+		t.Errorf("the example project has requests_per_minute: %d, want a limit of at most 100, so that it's easy to hit", limit)
 	}
 }
 
@@ -204,7 +204,7 @@ func TestExampleSecret_IsRejected(t *testing.T) {
 	secret := readYAML[secretManifest](t, "deploy/kubernetes/secret.example.yaml").StringData["jwt-secret"]
 	_, err := configs.Load(map[string]string{"GATEWAY_JWT_SECRET": secret})
 	if secret == "" || err == nil || !strings.Contains(err.Error(), "GATEWAY_JWT_SECRET") {
-		t.Errorf("secret %q: %v", secret, err)
+		t.Errorf("loading the example secret %q: got %v, want an error about GATEWAY_JWT_SECRET", secret, err)
 	}
 }
 
@@ -214,7 +214,7 @@ func TestUnit_PassesSystemdAnalyze(t *testing.T) {
 	}
 	analyze := testkit.Program(t, "systemd-analyze")
 
-	unit := strings.Replace(read(t, "deploy/systemd/gateway.service"), "/usr/local/bin/gateway", "/bin/true", 1) // must exist
+	unit := strings.Replace(read(t, "deploy/systemd/gateway.service"), "/usr/local/bin/gateway", "/bin/true", 1) // systemd-analyze requires the program to exist
 	if out := run(t, analyze, "verify", writeFile(t, "gateway.service", unit)); out != "" {
 		t.Error(out)
 	}
@@ -225,7 +225,7 @@ func TestUnit_PassesSystemdAnalyze(t *testing.T) {
 	}
 }
 
-func TestUnit_ReportsAFailedStartAndKeepsTrying(t *testing.T) {
+func TestUnit_ReportsFailedStartAndKeepsRestarting(t *testing.T) {
 	lines := strings.Split(read(t, "deploy/systemd/gateway.service"), "\n")
 	for _, want := range []string{"Type=notify", "Restart=on-failure", "StartLimitIntervalSec=0"} {
 		if !slices.Contains(lines, want) {
@@ -238,12 +238,12 @@ func TestUnit_StopsBeforeALocalStore(t *testing.T) {
 	after := regexp.MustCompile(`(?m)^After=.*$`).FindAllString(read(t, "deploy/systemd/gateway.service"), -1)
 	for _, store := range []string{"redis-server.service", "valkey-server.service", "postgresql.service"} {
 		if !strings.Contains(strings.Join(after, " "), store) {
-			t.Errorf("the unit has %q, so %s may stop first, and the last usage be lost", after, store)
+			t.Errorf("the unit has %q, so %s may stop before the gateway has saved its latest usage", after, store)
 		}
 	}
 }
 
-func TestUnit_FreshInstallationIsReachableOnlyFromItsMachine(t *testing.T) {
+func TestUnit_FreshInstallListensOnlyOnLoopback(t *testing.T) {
 	environment := systemd(t, "(?:Environment=)?").environment
 	if address, isSet := environment["GATEWAY_ADDR"]; isSet {
 		t.Errorf("GATEWAY_ADDR is %s, want it unset, so that GATEWAY_DOMAINS can change its default", address)
@@ -255,15 +255,15 @@ func TestUnit_FreshInstallationIsReachableOnlyFromItsMachine(t *testing.T) {
 	}
 }
 
-func TestUnit_LetsTheJournalKeepEveryAuditLine(t *testing.T) {
+func TestUnit_RaisesJournalRateLimitForAuditLog(t *testing.T) {
 	limit := regexp.MustCompile(`(?m)^LogRateLimitIntervalSec=(.+)\nLogRateLimitBurst=(.+)$`).FindStringSubmatch(read(t, "deploy/systemd/gateway.service"))
 	if limit == nil {
-		t.Fatal("the unit has the journal's default rate limit")
+		t.Fatal("the unit doesn't override the journal's default rate limit")
 	}
 	interval, _ := time.ParseDuration(limit[1])
 	burst, _ := strconv.ParseFloat(limit[2], 64)
 	if interval == 0 || burst/interval.Seconds() < 1e7 { // in a unit, 0 selects the default
-		t.Errorf("a gateway can reach this limit:\n%s", limit[0])
+		t.Errorf("the journal rate limit is low enough for a gateway to reach:\n%s", limit[0])
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// texts returns the paths of everything in a folder that people read or copy settings from.
-func texts(t *testing.T, root string) (paths []string) {
+// docFiles returns the paths of the files under root that people read or copy settings from.
+func docFiles(t *testing.T, root string) (paths []string) {
 	t.Helper()
 	err := fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && path != "." && (strings.HasPrefix(entry.Name(), ".") || entry.Name() == "node_modules") {
@@ -31,12 +31,12 @@ func texts(t *testing.T, root string) (paths []string) {
 	return paths
 }
 
-func TestDocs_NameOnlyExistingSettings(t *testing.T) {
+func TestDocs_MentionOnlyExistingSettings(t *testing.T) {
 	known := map[string]bool{}
 	for field := range reflect.TypeFor[configs.Settings]().Fields() {
 		known[field.Tag.Get("env")] = true
 	}
-	for _, path := range texts(t, "..") {
+	for _, path := range docFiles(t, "..") {
 		for _, name := range regexp.MustCompile(`\bGATEWAY_[A-Z0-9_]*[A-Z0-9]\b`).FindAllString(read(t, path), -1) {
 			if !known[name] {
 				t.Errorf("%s: unknown setting %s", path, name)
@@ -52,7 +52,7 @@ var (
 	notSlug = regexp.MustCompile(`[^\w -]`)
 )
 
-// anchors returns the headings of a Markdown text as GitHub links to them.
+// anchors returns the link anchors that GitHub generates for the headings in a Markdown text.
 func anchors(text string) (all []string) {
 	for _, m := range heading.FindAllStringSubmatch(fenced.ReplaceAllString(text, ""), -1) {
 		all = append(all, strings.ReplaceAll(notSlug.ReplaceAllString(strings.ToLower(m[1]), ""), " ", "-"))
@@ -62,7 +62,7 @@ func anchors(text string) (all []string) {
 
 func TestDocs_HaveNoBrokenLinks(t *testing.T) { checkLinks(t, "..") }
 
-// checkLinks checks that the links of all pages in a folder lead to files and headings that exist.
+// checkLinks checks that the links in every page under root point to existing files and headings.
 func checkLinks(t *testing.T, root string) {
 	t.Helper()
 	content := func(path string) string {
@@ -73,7 +73,7 @@ func checkLinks(t *testing.T, root string) {
 		return string(text)
 	}
 
-	for _, page := range texts(t, root) {
+	for _, page := range docFiles(t, root) {
 		if filepath.Ext(page) != ".md" {
 			continue
 		}
@@ -95,12 +95,12 @@ func checkLinks(t *testing.T, root string) {
 	}
 }
 
-// A Mac's interactive zsh passes a comment to the command as arguments.
+// Interactive zsh, the default on macOS, passes a trailing comment to the command as arguments.
 func TestDocs_SayWhenCommandsNeedBash(t *testing.T) {
 	block := regexp.MustCompile("(?s)```sh\n.*?```")
 	comment := regexp.MustCompile(`\s# .*`)
 
-	for _, path := range texts(t, "..") {
+	for _, path := range docFiles(t, "..") {
 		page := read(t, path)
 		introduction, _, _ := strings.Cut(page, "```sh\n")
 		found := comment.FindString(strings.Join(block.FindAllString(page, -1), ""))

@@ -11,7 +11,7 @@ import (
 
 var dist = flag.Bool("dist", false, "also check the archives and packages that make dist has built")
 
-// built returns the files in dist/ that match a pattern. There has to be one.
+// built returns the files in dist/ that match a pattern. It fails the test if there are none.
 func built(t *testing.T, pattern string) []string {
 	t.Helper()
 	files, _ := filepath.Glob("../dist/" + pattern)
@@ -21,38 +21,38 @@ func built(t *testing.T, pattern string) []string {
 	return files
 }
 
-func checkInstalledManual(t *testing.T, source, folder string) {
+func checkInstalledManual(t *testing.T, source, dir string) {
 	t.Helper()
 	t.Run(filepath.Base(source), func(t *testing.T) {
-		// No page links to the last two, but the files for Kubernetes need them.
+		// No page links to the last two, but the Kubernetes manifests need them.
 		for _, path := range []string{"docs/README.md", "deploy/kubernetes/gateway.yaml", "deploy/workloads/parts/worker.yaml"} {
-			if _, err := os.Stat(filepath.Join(folder, path)); err != nil {
+			if _, err := os.Stat(filepath.Join(dir, path)); err != nil {
 				t.Errorf("the installed manual lacks %s: %v", path, err)
 			}
 		}
-		checkLinks(t, folder)
+		checkLinks(t, dir)
 	})
 }
 
 func TestInstalledManual_HasNoBrokenLinks(t *testing.T) {
 	testkit.Program(t, "bash")
-	git(t, "rev-parse", "HEAD") // the script ships only what git tracks, so add a new file before this test
+	git(t, "rev-parse", "HEAD") // the script ships only what git tracks, so git add any new file first
 
-	folder := t.TempDir()
-	run(t, "./manual", folder)
-	checkInstalledManual(t, "manual", folder)
+	dir := t.TempDir()
+	run(t, "./manual", dir)
+	checkInstalledManual(t, "manual", dir)
 	if !*dist {
 		return
 	}
 
 	for _, archive := range built(t, "*.tar.gz") {
-		folder := t.TempDir()
-		run(t, "tar", "--extract", "--strip-components=1", "--file", archive, "--directory", folder)
-		checkInstalledManual(t, archive, folder)
+		dir := t.TempDir()
+		run(t, "tar", "--extract", "--strip-components=1", "--file", archive, "--directory", dir)
+		checkInstalledManual(t, archive, dir)
 	}
 	for _, deb := range built(t, "*.deb") {
-		folder := t.TempDir()
-		run(t, "dpkg-deb", "--extract", deb, folder)
-		checkInstalledManual(t, deb, filepath.Join(folder, "usr/share/doc/gateway"))
+		dir := t.TempDir()
+		run(t, "dpkg-deb", "--extract", deb, dir)
+		checkInstalledManual(t, deb, filepath.Join(dir, "usr/share/doc/gateway"))
 	}
 }

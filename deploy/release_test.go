@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestNextNumber_IsTheSameEverywhere(t *testing.T) {
+func TestNextVersion_MatchesChangelogAndPackageJSON(t *testing.T) {
 	next := strings.TrimSpace(read(t, "internal/setup/build/next.txt"))
 	if first := regexp.MustCompile(`(?m)^## (\d\S+)`).FindStringSubmatch(read(t, "CHANGELOG.md")); first == nil || first[1] != next {
 		t.Errorf("the changelog starts with %q, want %s", first, next)
@@ -22,7 +22,7 @@ func TestNextNumber_IsTheSameEverywhere(t *testing.T) {
 	}
 }
 
-// enterRepository goes to a new git repository that has only the scripts for versions.
+// enterRepository changes to a new git repository that contains only the version script and the Debian files.
 func enterRepository(t *testing.T) {
 	t.Helper()
 	testkit.Program(t, "git")
@@ -41,13 +41,13 @@ func commitWithNext(t *testing.T, next string) {
 	run(t, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--allow-empty", "--message=change")
 }
 
-func TestVersions_Rise(t *testing.T) {
+func TestVersions_IncreaseAcrossCommitsAndTags(t *testing.T) {
 	if _, err := exec.LookPath("dpkg"); err != nil {
 		t.Skip("dpkg is not installed")
 	}
 	enterRepository(t)
 	last := "0.0.0+20261225220317.999.g215a077" // a released package
-	rises := func(want string) {
+	wantNewer := func(want string) {
 		t.Helper()
 		version := run(t, "deploy/version")
 		if want = strings.Replace(want, "COMMIT", run(t, "git", "rev-parse", "HEAD")[:7], 1); version != want {
@@ -60,17 +60,17 @@ func TestVersions_Rise(t *testing.T) {
 
 	for _, next := range []string{"0.9.0", "0.10.0"} {
 		commitWithNext(t, next)
-		rises(next + "-dev.gCOMMIT")
+		wantNewer(next + "-dev.gCOMMIT")
 		run(t, "touch", "new-in-"+next)
-		rises(next + "-dev.gCOMMIT.dirty")
+		wantNewer(next + "-dev.gCOMMIT.dirty")
 		commitWithNext(t, next)
-		rises(next + "-dev.gCOMMIT")
+		wantNewer(next + "-dev.gCOMMIT")
 		run(t, "git", "tag", "v"+next)
-		rises(next)
+		wantNewer(next)
 	}
 }
 
-func TestVersions_NoPackageBeforeTheNumberIsRaised(t *testing.T) {
+func TestVersions_PackagingFailsUntilVersionIsBumped(t *testing.T) {
 	enterRepository(t)
 	commitWithNext(t, "1.0.0")
 	run(t, "git", "tag", "v1.0.0")
@@ -78,7 +78,7 @@ func TestVersions_NoPackageBeforeTheNumberIsRaised(t *testing.T) {
 
 	out, err := exec.CommandContext(t.Context(), "deploy/debian/version", run(t, "deploy/version")).CombinedOutput() //nolint:gosec // our own script
 	if err == nil || !strings.Contains(string(out), "next.txt") {
-		t.Errorf("got %v, %s", err, out)
+		t.Errorf("deploy/debian/version after a release: got %v and %q, want a failure that mentions next.txt", err, out)
 	}
 }
 
@@ -86,7 +86,7 @@ func TestNotices_CoverGoAndTheLinkedModules(t *testing.T) {
 	notices := run(t, "./notices")
 	for _, want := range []string{
 		`Go go\S+: LICENSE`, `go.etcd.io/bbolt v\S+: LICENSE`, `prometheus/client_golang v\S+: NOTICE`,
-		`klauspost/compress/zstd/internal/xxhash v\S+: LICENSE`, // copied into its module
+		`klauspost/compress/zstd/internal/xxhash v\S+: LICENSE`, // third-party code bundled in that module
 	} {
 		if !regexp.MustCompile(want).MatchString(notices) {
 			t.Errorf("no heading matches %s", want)
