@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// adopt registers a project unless it's there, and adopts a key that may use locks.
+// adopt registers the project if necessary, then adopts the key with permission to use locks.
 func adopt(t *testing.T, f *fixture.RegistryFleet, project uuid.UUID, key string) (s fixture.Customer) {
 	t.Helper()
 	f.Change(http.MethodPut, fixture.RegistryPath(project), "")
@@ -26,7 +26,7 @@ func adopt(t *testing.T, f *fixture.RegistryFleet, project uuid.UUID, key string
 	return s
 }
 
-func TestPreviousRelease_LosesNoAdoptedKey(t *testing.T) {
+func TestPreviousRelease_SharesAdoptedKeys(t *testing.T) {
 	t.Parallel()
 	database := pgtest.Start(t).URL()
 	f, shared := fixture.NewEmptyFleet(t, database, database)
@@ -72,7 +72,8 @@ func TestPreviousRelease_LosesNoAdoptedKey(t *testing.T) {
 	wantKeysAt(harness.Start(t, copied))
 }
 
-// After a rename, only the UUID that an import derives from the name leads to the project.
+// Once a project is renamed, an import can find it only by the UUID derived from its original name. Both releases must
+// derive the same UUID.
 func TestPreviousRelease_ImportsIntoTheSameProject(t *testing.T) {
 	t.Parallel()
 	f, given := fixture.NewEmptyFleet(t, harness.BoltURL(t), harness.BoltURL(t))

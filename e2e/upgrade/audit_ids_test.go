@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestAudit_FindsIDsBesideThePreviousRelease(t *testing.T) {
+func TestAudit_FindsRequestIDsAcrossReleases(t *testing.T) {
 	t.Parallel()
 	shared := harness.Settings{
 		"GATEWAY_STORE":           harness.StartRedis(t).URL(),

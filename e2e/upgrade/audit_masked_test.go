@@ -24,13 +24,13 @@ func TestAudit_SharesMaskedNamesWithThePreviousRelease(t *testing.T) {
 	f.Gateways = [2]*harness.Gateway{previous, current}
 	customer := f.SignUp("acme")
 
-	t.Run("previous writes", func(t *testing.T) { shareAMaskedLock(t, customer, previous, current) })
-	t.Run("current writes", func(t *testing.T) { shareAMaskedLock(t, customer, current, previous) })
+	t.Run("previous writes", func(t *testing.T) { checkMaskedLockEvents(t, customer, previous, current) })
+	t.Run("current writes", func(t *testing.T) { checkMaskedLockEvents(t, customer, current, previous) })
 }
 
-// shareAMaskedLock sends the writer a stale fence for a lock whose name contains the customer's key. The reader must find
-// the events by either form of the name, and explain the refusal without revealing the key.
-func shareAMaskedLock(t *testing.T, customer fixture.Customer, writer, reader *harness.Gateway) {
+// checkMaskedLockEvents sends the writer gateway a stale fenced request for a lock whose name contains the customer's
+// key. The reader gateway must find the events by the raw or masked name, and explain the refusal without revealing the key.
+func checkMaskedLockEvents(t *testing.T, customer fixture.Customer, writer, reader *harness.Gateway) {
 	name, masked := "sync:"+customer.Key, "sync:{"+customer.KeyID+"}"
 	project, owner := uuid.New(), uuid.New()
 	c := writer.Client(t, project)

@@ -23,15 +23,15 @@ func TestAudit_SharesUnmatchedPathsWithThePreviousRelease(t *testing.T) {
 			previous := harness.StartPrevious(t, harness.Settings{"GATEWAY_STORE": store(t)})
 			current := harness.Start(t, previous.Settings)
 
-			t.Run("previous writes", func(t *testing.T) { shareAnUnmatchedPath(t, previous, current) })
-			t.Run("current writes", func(t *testing.T) { shareAnUnmatchedPath(t, current, previous) })
+			t.Run("previous writes", func(t *testing.T) { checkUnmatchedPathEvent(t, previous, current) })
+			t.Run("current writes", func(t *testing.T) { checkUnmatchedPathEvent(t, current, previous) })
 		})
 	}
 }
 
-// shareAnUnmatchedPath sends the writer a request with a lock token in its path, which matches no endpoint. The reader
-// must find the event and explain the refusal without revealing the token.
-func shareAnUnmatchedPath(t *testing.T, writer, reader *harness.Gateway) {
+// checkUnmatchedPathEvent sends the writer gateway a request whose path contains a lock token and matches no endpoint.
+// The reader gateway must find the event and explain the refusal without revealing the token.
+func checkUnmatchedPathEvent(t *testing.T, writer, reader *harness.Gateway) {
 	const masked = "/locks/report/lease/[uuid]"
 	project, token := uuid.New(), uuid.NewString()
 

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-func TestBills_CountBesideThePreviousRelease(t *testing.T) {
+func TestBills_IncludeUsageFromBothReleases(t *testing.T) {
 	t.Parallel()
 	cases := harness.Together(t)
 	defer cases.Wait()
@@ -42,7 +42,7 @@ func TestBills_CountBesideThePreviousRelease(t *testing.T) {
 			for _, g := range []*harness.Gateway{previous, current} {
 				warnings := harness.Call(t, nil, "", "usage", "--admin", g.AdminURL, "--since", firstDay).Stderr
 				if warnings != began || strings.Count(warnings, "warning") != 1 {
-					t.Errorf("after the restarts, usage warns %q; want only when counting began, as before: %q", warnings, began)
+					t.Errorf("after the restarts, gateway usage warned %q; want only the original warning about when counting began: %q", warnings, began)
 				}
 			}
 		})
@@ -66,16 +66,16 @@ func TestPreviousRelease_SharesCredits(t *testing.T) {
 
 			for i, g := range gateways {
 				if got := g.Client(t, project).Do(harness.Get("/page")); got.Status != http.StatusOK {
-					t.Fatalf("a request at gateway %d, with credits left: %v", i, got)
+					t.Fatalf("request to gateway %d with credits left: got %v, want 200", i, got)
 				}
-				g.Stop() // which writes its usage
+				g.Stop() // stopping flushes its usage
 			}
 
-			// Neither has spent enough by itself for a refusal.
+			// Neither gateway used enough credits on its own to cause a refusal.
 			for _, g := range gateways {
 				g.Run()
 				fixture.WantCredits(t, g, project, 10)
-				g.UntilAdmin(t, "/metrics", "\ngateway_project_usage_ratio{") // it has read the balance
+				g.UntilAdmin(t, "/metrics", "\ngateway_project_usage_ratio{") // wait until it has loaded the balance
 				g.Client(t, project).Do(harness.Get("/page")).Want(http.StatusTooManyRequests, "rate_limited")
 			}
 			for _, g := range gateways {

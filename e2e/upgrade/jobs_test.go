@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-func TestPreviousRelease_TakesAFailureWithAReason(t *testing.T) {
+func TestPreviousRelease_AcceptsJobFailureWithReason(t *testing.T) {
 	t.Parallel()
 	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
 	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
@@ -37,7 +37,7 @@ func TestPreviousRelease_SharesAJob(t *testing.T) {
 	t.Parallel()
 	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
 	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
-	// The worst balancer sends each acquire to the current gateway, and its release to the previous one.
+	// Worst case: the load balancer sends each acquire to the current gateway and each release to the previous one.
 	balancer := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		target, _ := url.Parse(current.URL)
 		if r.In.Method == http.MethodDelete {
@@ -60,30 +60,30 @@ func TestPreviousRelease_SharesAJob(t *testing.T) {
 	// Each version understands the other's mark.
 	fixture.RunTogether(t, c, "new-first", recent(current.URL))
 	if r := harness.Call(t, c.Environ(), "", "locks", "show", "new-first.done"); !strings.Contains(r.Stdout, "done by") {
-		t.Errorf("got %+v", r)
+		t.Errorf(`gateway locks show new-first.done: got %+v, want "done by" in the output`, r)
 	}
 	late := harness.CommandOf(t, previous.Program, c.Environ(), "run", "new-first", "--once", "12h", "--", "false")
-	if said, err := late.CombinedOutput(); err != nil {
-		t.Errorf("%v: %s", err, said)
+	if out, err := late.CombinedOutput(); err != nil {
+		t.Errorf("rerunning a finished job with the previous release: got %v, want it skipped: %s", err, out)
 	}
 	fixture.RunTogether(t, c, "old-first", old(previous.URL))
 	fixture.StartRun(t, c, "old-first", "--every", "24h", "--", "false").WantExit(0, "nothing to do")
 	rows, _ := fixture.Jobs(t, current)
 	for _, row := range rows {
-		if row.LastSuccess == nil && row.Name != "mixed" { // there, the current gateway may have seen no mark
-			t.Errorf("%s has no success", row.Name)
+		if row.LastSuccess == nil && row.Name != "mixed" { // for that job, the current gateway may never have seen a mark
+			t.Errorf("job %s has no recorded success", row.Name)
 		}
 	}
 }
 
-func TestPreviousRelease_SeesThatAWorkerHasDied(t *testing.T) {
+func TestPreviousRelease_DetectsDeadWorker(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	const folder = "../e2e/testdata/schedule"
+	const dir = "../e2e/testdata/schedule"
 	programs := map[string]string{
-		"command":    "gateway run job --once 1h -- sh " + folder + "/job.sh",
-		"go":         fixture.BuildExample(t, folder+"/main.go"),
-		"javascript": "node " + folder + "/main.mjs",
+		"command":    "gateway run job --once 1h -- sh " + dir + "/job.sh",
+		"go":         fixture.BuildExample(t, dir+"/main.go"),
+		"javascript": "node " + dir + "/main.mjs",
 	}
 
 	cases := harness.Together(t)
@@ -93,12 +93,12 @@ func TestPreviousRelease_SeesThatAWorkerHasDied(t *testing.T) {
 		for name, program := range programs {
 			cases.Run(kind+"/"+name, func(t *testing.T) { killAWorker(t, program, current, previous) })
 		}
-		cases.Run(kind+"/living workers", func(t *testing.T) { endRunsElsewhere(t, current, previous) })
+		cases.Run(kind+"/live workers", func(t *testing.T) { endRunsOnPreviousRelease(t, current, previous) })
 	}
 	cases.Wait()
 }
 
-// killAWorker kills a program during the job "job", and then lets it succeed at the previous release.
+// killAWorker kills a worker while it runs a job, then reruns the job successfully through the previous release.
 func killAWorker(t *testing.T, program string, current, previous *harness.Gateway) {
 	project, owner := uuid.New(), uuid.New()
 	c := current.Client(t, project)
@@ -130,8 +130,9 @@ func killAWorker(t *testing.T, program string, current, previous *harness.Gatewa
 	fixture.WantJob(t, previous, project, "ok", fixture.NoJobResult)
 }
 
-// endRunsElsewhere begins runs at the current release, and ends them at the previous one. None may look like a death.
-func endRunsElsewhere(t *testing.T, current, previous *harness.Gateway) {
+// endRunsOnPreviousRelease starts runs on the current release and ends them on the previous one. None of them should be
+// mistaken for a dead worker.
+func endRunsOnPreviousRelease(t *testing.T, current, previous *harness.Gateway) {
 	const ttl = 15
 	owner := uuid.New()
 	begin := func(project uuid.UUID) (started string) {
@@ -152,11 +153,11 @@ func endRunsElsewhere(t *testing.T, current, previous *harness.Gateway) {
 	begin(silent)
 	end(silent, plain)
 
-	// This standby finds a mark and never releases the lock. Its mark expires before its lease.
+	// This standby finds a mark and never releases the lock. The mark expires before the standby's lease does.
 	end(skipped, plain.With(fixture.JobHeader, "succeeded; period=10; started="+begin(skipped)))
 	begin(skipped)
 
-	// The last worker really dies. By the time its job fails, a false failure of the others would have shown too.
+	// The last worker really dies. By the time its job fails, any false failure of the other jobs would be visible too.
 	begin(dead)
 	fixture.UntilJobFails(t, current.Client(t, dead), dead)
 	fixture.WantJob(t, current, failed, "failed", "exit code 3")

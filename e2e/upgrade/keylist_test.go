@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestKeyList_BesideThePreviousRelease(t *testing.T) {
+func TestKeyList_IncludesKeysSeenByBothReleases(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	fixture.EachKeyStore(t, func(t *testing.T, a *harness.Gateway, stored func() int64) {
@@ -27,7 +27,7 @@ func TestKeyList_BesideThePreviousRelease(t *testing.T) {
 			got := fixture.KeyList(t, g)
 			hasAll := strings.Contains(got, "at-a") && strings.Contains(got, "at-b") && strings.Contains(got, "at-previous")
 			if !hasAll || strings.Contains(got, "warning") {
-				t.Errorf("want the keys of all three gateways, and no warning: %s", got)
+				t.Errorf("key list: got %s, want the keys from all three gateways and no warning", got)
 			}
 		}
 	})

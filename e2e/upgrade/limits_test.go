@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// TestPreviousRelease_SharesARateLimitStore uses what 0.11.0 added: the rate limit store, the strict log and a route's timeout.
+// TestPreviousRelease_SharesARateLimitStore covers what 0.11.0 added: the rate limit store, the strict audit log and route timeouts.
 func TestPreviousRelease_SharesARateLimitStore(t *testing.T) {
 	t.Parallel()
 	const policy = `
@@ -28,26 +28,26 @@ routes: {/: {auth: required}, /export: {auth: required, timeout: 2m}}`
 		"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
 	}
 
-	// Each has a local file for its locks, so only the rate limit store can add up their requests.
+	// Each gateway keeps its locks in its own local file, so they can share counters only through the rate limit store.
 	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
 	for path, want := range map[string][]int{"/export": {200, 200, 429, 429}, "/page": {200, 200, 200, 200, 200, 429, 429}} {
-		if got := statusesInTurn(t, gateways, path, len(want)); !slices.Equal(got, want) {
-			t.Errorf("requests for %s at each release in turn got %v, want %v", path, got, want)
+		if got := roundRobinStatuses(t, gateways, path, len(want)); !slices.Equal(got, want) {
+			t.Errorf("requests for %s, alternating between releases: got %v, want %v", path, got, want)
 		}
 	}
 
-	// After a rollback, the previous release has to find a request in this one's log.
+	// After a rollback, the previous release must be able to find a request in the current release's audit log.
 	previous, current := gateways[0], gateways[1]
 	id := current.Client(t, uuid.New()).Do(harness.Get("/page")).Header.Get(harness.RequestIDHeader)
 	current.Kill()
 
 	search := harness.CommandOf(t, previous.Program, nil, "audit", id, "--json", "--file", harness.WriteFile(t, "audit.jsonl", current.Stdout.String()))
 	if printed, err := search.CombinedOutput(); err != nil || !strings.Contains(string(printed), `"path":"/page"`) {
-		t.Errorf("%s: %v, and it printed %q; want the request", search, err, printed)
+		t.Errorf("%s: got error %v and output %q, want the event for /page", search, err, printed)
 	}
 }
 
-// TestPreviousRelease_SharesWindowsAndSmallQuotas uses what 0.12.0 added: limits for any period, groups, and exact quotas.
+// TestPreviousRelease_SharesWindowsAndSmallQuotas covers what 0.12.0 added: limits for any period, groups, and exact quotas.
 func TestPreviousRelease_SharesWindowsAndSmallQuotas(t *testing.T) {
 	t.Parallel()
 	const policy = `
@@ -60,13 +60,13 @@ routes: {/: {auth: required}, /export: {auth: required, limit_groups: heavy}}`
 
 	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
 	for path, want := range map[string][]int{"/export": {200, 200, 429, 429}, "/page": {200, 200, 200, 200, 200, 429, 429}} {
-		if got := statusesInTurn(t, gateways, path, len(want)); !slices.Equal(got, want) {
-			t.Errorf("requests for %s at each release in turn got %v, want %v", path, got, want)
+		if got := roundRobinStatuses(t, gateways, path, len(want)); !slices.Equal(got, want) {
+			t.Errorf("requests for %s, alternating between releases: got %v, want %v", path, got, want)
 		}
 	}
 }
 
-// TestPreviousRelease_SharesPermitsAndBuckets uses what 0.13.0 added: limits on concurrent requests, and token buckets.
+// TestPreviousRelease_SharesPermitsAndBuckets covers what 0.13.0 added: limits on concurrent requests, and token buckets.
 func TestPreviousRelease_SharesPermitsAndBuckets(t *testing.T) {
 	t.Parallel()
 	arrived, proceed := make(chan struct{}), make(chan struct{})
@@ -88,8 +88,8 @@ routes: {/: {auth: deny}, /slow: {auth: required}, /chat: {auth: required, cost:
 	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
 
 	want := []int{200, 200, 429, 429}
-	if got := statusesInTurn(t, gateways, "/chat", len(want)); !slices.Equal(got, want) {
-		t.Errorf("requests for /chat at each release in turn got %v, want %v", got, want)
+	if got := roundRobinStatuses(t, gateways, "/chat", len(want)); !slices.Equal(got, want) {
+		t.Errorf("requests for /chat, alternating between releases: got %v, want %v", got, want)
 	}
 
 	for i, holder := range gateways {
@@ -99,14 +99,14 @@ routes: {/: {auth: deny}, /slow: {auth: required}, /chat: {auth: required, cost:
 		<-arrived
 
 		if got := gateways[1-i].Client(t, project).Do(harness.Get("/slow/second")); got.Status != http.StatusTooManyRequests {
-			t.Errorf("while a request at the other release has the only permit, got %v, want 429", got)
+			t.Errorf("request while the other release holds the only permit: got %v, want 429", got)
 		}
 		proceed <- struct{}{}
 		first.Wait()
 	}
 }
 
-// TestPreviousRelease_SharesARaisedReserve uses what 0.15.0 added: a holders' reserve that grows with locks_per_minute.
+// TestPreviousRelease_SharesARaisedReserve covers what 0.15.0 added: a holders' reserve that grows with locks_per_minute.
 func TestPreviousRelease_SharesARaisedReserve(t *testing.T) {
 	t.Parallel()
 	const limit = 610 // just above the smallest default reserve
@@ -130,7 +130,7 @@ func TestPreviousRelease_SharesARaisedReserve(t *testing.T) {
 		const renewals = 2*limit - locks // the rest of the limit, and the whole reserve
 		for i := range renewals {
 			if got := clients[i%2].Renew(fmt.Sprint("report-", i%locks), owner, 600); got.Status != http.StatusOK {
-				t.Fatalf("renewal %d of %d, at each release in turn: got %v, want 200", i+1, renewals, got)
+				t.Fatalf("renewal %d of %d, alternating between releases: got %v, want 200", i+1, renewals, got)
 			}
 		}
 		for _, c := range clients {
@@ -139,8 +139,9 @@ func TestPreviousRelease_SharesARaisedReserve(t *testing.T) {
 	})
 }
 
-// statusesInTurn sends the requests of a new project to each gateway in turn, all within one minute.
-func statusesInTurn(t *testing.T, gateways []*harness.Gateway, path string, requests int) (statuses []int) {
+// roundRobinStatuses sends requests for a new project to each gateway in turn, all in the same minute, and returns
+// their statuses.
+func roundRobinStatuses(t *testing.T, gateways []*harness.Gateway, path string, requests int) (statuses []int) {
 	testkit.InOneMinute(t, func(testing.TB) {
 		statuses = nil
 		project := uuid.New()
@@ -151,8 +152,9 @@ func statusesInTurn(t *testing.T, gateways []*harness.Gateway, path string, requ
 	return statuses
 }
 
-// The last release enforces a window that this one has registered, and keeps it when it changes the project.
-func TestPreviousRelease_KeepsARegisteredWindow(t *testing.T) {
+// The previous release must enforce an hourly limit that the current release saved in the registry, and preserve it
+// when updating the project.
+func TestPreviousRelease_PreservesHourlyLimitInRegistry(t *testing.T) {
 	t.Parallel()
 	database := pgtest.Start(t).URL()
 	f, shared := fixture.NewEmptyFleet(t, database, database)

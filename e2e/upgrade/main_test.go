@@ -1,7 +1,7 @@
-// Package upgrade tests that the gateway can share its stores with the previous release, and that it keeps the settings,
-// commands and routes of all releases.
+// Package upgrade tests that the gateway can share its stores with the previous release, and that it still supports
+// the settings, commands and routes of every release.
 //
-// make test-all runs it without the race detector, because other suites take the same paths through the gateway.
+// make test-all runs it without the race detector, because other suites cover the same code paths.
 package upgrade
 
 import (

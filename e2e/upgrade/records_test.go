@@ -17,8 +17,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// shareALine lets clients line up at both gateways in turn, and checks that they're served in that order.
-func shareALine(t *testing.T, first, second *harness.Gateway) {
+// checkSharedQueue queues waiters on alternating gateways and checks that they get the lock in arrival order.
+func checkSharedQueue(t *testing.T, first, second *harness.Gateway) {
 	const waiters = 4
 	project, owner := uuid.New(), uuid.New()
 	clients := []*harness.Client{first.Client(t, project), second.Client(t, project)}
@@ -39,12 +39,12 @@ func shareALine(t *testing.T, first, second *harness.Gateway) {
 	clients[0].Release("key", owner).Want(http.StatusNoContent, "")
 	all.Wait()
 	if !slices.IsSorted(tokens) {
-		t.Errorf("the waiters got the fencing tokens %v", tokens)
+		t.Errorf("the waiters got fencing tokens %v, want them in increasing order", tokens)
 	}
 }
 
-// shareUsage checks that each gateway shows the sum of what all have served.
-func shareUsage(t *testing.T, gateways ...*harness.Gateway) {
+// checkSharedUsage checks that each gateway reports the combined usage of all the gateways.
+func checkSharedUsage(t *testing.T, gateways ...*harness.Gateway) {
 	project := uuid.New()
 	for _, g := range gateways {
 		g.Client(t, project).Read("key").Free()
@@ -54,7 +54,7 @@ func shareUsage(t *testing.T, gateways ...*harness.Gateway) {
 	for _, by := range []string{"project", "day", "hour", "caller"} {
 		testkit.Eventually(t, "all gateways show the same usage by "+by, func() bool {
 			agree := true
-			for _, g := range gateways { // asking a gateway also makes it write its own sums
+			for _, g := range gateways { // querying a gateway also makes it flush its own totals
 				agree = fixture.UsageTotal(t, g, "--since", "1d", "--by", by, "--project", project.String()) == want && agree
 			}
 			return agree
@@ -62,8 +62,8 @@ func shareUsage(t *testing.T, gateways ...*harness.Gateway) {
 	}
 }
 
-// shareTheJobs starts a watched job at each gateway, and checks that each lists all.
-func shareTheJobs(t *testing.T, gateways ...*harness.Gateway) {
+// checkSharedJobs starts a watched job on each gateway and checks that every gateway lists all the jobs.
+func checkSharedJobs(t *testing.T, gateways ...*harness.Gateway) {
 	project := uuid.New()
 	for i, g := range gateways {
 		c, name, owner := g.Client(t, project), fmt.Sprint("job-", i), uuid.New()
@@ -79,9 +79,9 @@ func shareTheJobs(t *testing.T, gateways ...*harness.Gateway) {
 	}
 }
 
-func listEachOther(t *testing.T, gateways ...*harness.Gateway) {
+func checkGatewayList(t *testing.T, gateways ...*harness.Gateway) {
 	for _, g := range gateways {
-		testkit.Eventually(t, "a gateway lists all, and none as silent", func() bool {
+		testkit.Eventually(t, "a gateway lists every gateway, with none marked silent", func() bool {
 			var listed []struct{ Silent bool }
 			_, body := g.AdminGet("/gateways")
 			err := json.Unmarshal([]byte(body), &listed)

@@ -24,17 +24,17 @@ func TestPreviousRelease_SharesARegistry(t *testing.T) {
 	f.Gateways = [2]*harness.Gateway{previous, current}
 	acme := f.SignUp("acme")
 	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), paidPlan)
-	endKeys(t, f, "old")
+	checkKeyInvalidation(t, f, "old")
 
 	f.Gateways = [2]*harness.Gateway{current, previous}
 	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"name":"株式会社\u3000acme"}`)
-	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_day":"unlimited"}`) // 0.15.0 can read only the number
-	endKeys(t, f, "new")
-	wantPaying(t, f, "株式会社\u3000acme", acme)
+	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_day":"unlimited"}`) // 0.15.0 can read this limit only in numeric form
+	checkKeyInvalidation(t, f, "new")
+	wantPaidPlan(t, f, "株式会社\u3000acme", acme)
 	f.UntilNoProblem()
 }
 
-// A local file has one gateway at a time, so this is an upgrade and its rollback.
+// Only one gateway can open a local file at a time, so this test does an upgrade followed by a rollback.
 func TestPreviousRelease_SharesARegistryFile(t *testing.T) {
 	t.Parallel()
 	f, shared := fixture.NewEmptyFleet(t, harness.BoltURL(t), harness.BoltURL(t))
@@ -52,11 +52,11 @@ func TestPreviousRelease_SharesARegistryFile(t *testing.T) {
 		f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), paidPlan)
 	})
 	run(harness.Start, func() {
-		wantPaying(t, f, "acme", acme)
+		wantPaidPlan(t, f, "acme", acme)
 		f.Change(http.MethodDelete, globex.KeyPath(), "")
 	})
 	run(harness.StartPrevious, func() {
-		wantPaying(t, f, "acme", acme)
+		wantPaidPlan(t, f, "acme", acme)
 		f.UntilKeyGets(globex.Key, http.StatusUnauthorized)
 		f.UntilKeyGets(acme.Key, http.StatusOK)
 		f.UntilNoProblem()
@@ -79,7 +79,7 @@ func TestPreviousRelease_SharesReceiptsAndAnAcceptedLoss(t *testing.T) {
 			f.Gateways = [2]*harness.Gateway{first, first}
 			f.Change(http.MethodDelete, f.SignUp("acme").KeyPath(), "")
 
-			// The second gateway has never seen the revocation, so only the first one's receipt can show the loss.
+			// The second gateway has never seen the revocation, so only the first one's receipt can reveal that it was lost.
 			store := redis.Client(t)
 			testkit.Eventually(t, "the revocation has a receipt", func() bool {
 				return strings.Contains(store.HGet(t.Context(), "{audit}{lists}:registry_receipts", "all/receipts").Val(), `"number":3`)
@@ -98,8 +98,9 @@ func TestPreviousRelease_SharesReceiptsAndAnAcceptedLoss(t *testing.T) {
 	}
 }
 
-// endKeys suspends, revokes and removes at the first gateway, and waits for each to take effect at both.
-func endKeys(t *testing.T, f *fixture.RegistryFleet, name string) {
+// checkKeyInvalidation suspends a project, revokes a key and removes the project, all through the first gateway. It
+// waits for each change to take effect on both gateways.
+func checkKeyInvalidation(t *testing.T, f *fixture.RegistryFleet, name string) {
 	t.Helper()
 	first := f.SignUp(name)
 	project := fixture.RegistryPath(first.Project)
@@ -118,11 +119,11 @@ func endKeys(t *testing.T, f *fixture.RegistryFleet, name string) {
 	f.UntilKeyGets(second.Key, http.StatusUnauthorized)
 }
 
-// paidPlan is a change of a project that wantPaying looks for.
+// paidPlan is the project update that wantPaidPlan checks for.
 const paidPlan = `{"billing_day":17,"credits_per_month":50000,"requests_per_minute":600,"burst":20}`
 
-// wantPaying checks that both gateways find a project by its name, with the members of paidPlan.
-func wantPaying(t *testing.T, f *fixture.RegistryFleet, name string, customer fixture.Customer) {
+// wantPaidPlan checks that both gateways find a project by name, with the billing day, credits and burst from paidPlan.
+func wantPaidPlan(t *testing.T, f *fixture.RegistryFleet, name string, customer fixture.Customer) {
 	t.Helper()
 	type project struct {
 		ID         uuid.UUID `json:"project_id"`

@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// releasedLogs returns the absolute paths of the audit logs that released gateways have written.
+// releasedLogs returns the absolute paths of the audit logs written by released gateways.
 func releasedLogs(t *testing.T) []string {
 	t.Helper()
 	pattern, _ := filepath.Abs("../testdata/released/*/audit.jsonl") // if this fails, nothing matches
@@ -21,37 +21,37 @@ func releasedLogs(t *testing.T) []string {
 	return logs
 }
 
-func TestReleased_LogIsReadWhole(t *testing.T) {
+func TestReleased_EveryAuditEventIsReadable(t *testing.T) {
 	t.Parallel()
 	for _, log := range releasedLogs(t) {
-		// Only a search for its id shows a first line of the strict log, which answers.txt covers.
-		isFirstLine := func(line string) bool { return strings.Contains(line, `"begins":`) }
-		events := slices.DeleteFunc(harness.CompleteLines(harness.ReadFile(t, log)), isFirstLine)
-		wantAnswerForLog(t, "audit --json --all --since 2020-01-01", log, strings.Join(events, "\n"))
+		// The line that strict mode writes before a request appears only in a search by ID. answers.txt covers that case.
+		isBeginLine := func(line string) bool { return strings.Contains(line, `"begins":`) }
+		events := slices.DeleteFunc(harness.CompleteLines(harness.ReadFile(t, log)), isBeginLine)
+		wantOutputForLog(t, "audit --json --all --since 2020-01-01", log, strings.Join(events, "\n"))
 	}
 }
 
-func TestReleased_LogGivesTheSameAnswers(t *testing.T) {
+func TestReleased_AuditLogQueriesGiveSameResults(t *testing.T) {
 	t.Parallel()
 	for _, log := range releasedLogs(t) {
 		paragraphs := strings.Split(harness.ReadFile(t, filepath.Join(filepath.Dir(log), "answers.txt")), "\n\n")
 		for _, paragraph := range paragraphs[1:] { // the first is a comment
 			args, rows, _ := strings.Cut(paragraph, "\n")
-			wantAnswerForLog(t, args, log, rows)
+			wantOutputForLog(t, args, log, rows)
 		}
 	}
 }
 
-// wantAnswerForLog checks that a command prints these lines of JSON for a log, in any order. They may have further members.
-func wantAnswerForLog(t *testing.T, args, log, want string) {
+// wantOutputForLog checks that a command prints the wanted JSON lines for a log, in any order. Extra fields are allowed.
+func wantOutputForLog(t *testing.T, args, log, want string) {
 	t.Helper()
 	r := harness.Call(t, nil, "", append(strings.Fields(args), "--file", log)...)
 	if r.Code != 0 {
 		t.Fatalf("gateway %s for %s: exit code %d: %s", args, log, r.Code, r.Stderr)
 	}
 
-	printed := parseAnswer(t, r.Stdout)
-	for _, row := range parseAnswer(t, want) {
+	printed := parseRecords(t, r.Stdout)
+	for _, row := range parseRecords(t, want) {
 		i := slices.IndexFunc(printed, func(line harness.Record) bool { return isPartOf(row, line) })
 		if i < 0 {
 			t.Fatalf("gateway %s for %s printed\n%swant a line with %v", args, log, r.Stdout, row)
@@ -63,7 +63,7 @@ func wantAnswerForLog(t *testing.T, args, log, want string) {
 	}
 }
 
-func parseAnswer(t *testing.T, text string) (rows []harness.Record) {
+func parseRecords(t *testing.T, text string) (rows []harness.Record) {
 	t.Helper()
 	for line := range strings.Lines(text) {
 		row, err := harness.ParseRecord(line)

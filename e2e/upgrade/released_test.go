@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-func TestReleased_Settings(t *testing.T) {
+func TestReleased_SettingsAreStillRecognized(t *testing.T) {
 	t.Parallel()
 	all := harness.Settings{"GATEWAY_NEVER_RELEASED": "?"}
 	for _, name := range fixture.ReleasedNames(t, "settings") {
@@ -27,7 +27,7 @@ func TestReleased_Settings(t *testing.T) {
 	}
 }
 
-func TestReleased_CommandsAndFlags(t *testing.T) {
+func TestReleased_CommandsAndFlagsStillExist(t *testing.T) {
 	t.Parallel()
 	for _, line := range fixture.ReleasedNames(t, "commands") {
 		parts := strings.Split(line, " -")
@@ -45,7 +45,7 @@ func TestReleased_CommandsAndFlags(t *testing.T) {
 	}
 }
 
-func TestReleased_Routes(t *testing.T) {
+func TestReleased_RoutesReturnSameStatus(t *testing.T) {
 	t.Parallel()
 	f, given := fixture.NewEmptyFleet(t, harness.BoltURL(t), harness.BoltURL(t))
 	g, project, owner := harness.Start(t, given), uuid.New(), uuid.New()
@@ -58,11 +58,11 @@ func TestReleased_Routes(t *testing.T) {
 		"{customer}", customer.Project.String(), "{key}", customer.KeyID)
 	callers := map[string]*harness.Client{"public": c, "manager": f.ManagerAt(g), "admin": g.Via(g.AdminURL).ClientWith(t, "")}
 
-	// The removal comes last, because the routes of other releases need the customer.
+	// Remove the customer last, because routes from other releases still need it.
 	const removal = "manager DELETE /registry/projects/{customer} 200"
 	others := slices.DeleteFunc(fixture.ReleasedNames(t, "routes"), func(line string) bool { return line == removal })
 	for _, line := range append(others, removal) {
-		parts := strings.Fields(line) // caller, method, path, status, and perhaps a body
+		parts := strings.Fields(line) // caller, method, path, status, and an optional body
 		r := harness.Request{Method: parts[1], Path: fill.Replace(parts[2]), Header: harness.TokenHeader(owner)}
 		switch {
 		case len(parts) > 4:
@@ -71,7 +71,7 @@ func TestReleased_Routes(t *testing.T) {
 			r.Body = harness.TTLBody(600)
 		}
 		if got := callers[parts[0]].Do(r); strconv.Itoa(got.Status) != parts[3] {
-			t.Errorf("%s: got %d", line, got.Status)
+			t.Errorf("released route %q: got status %d, want %s", line, got.Status, parts[3])
 		}
 	}
 }

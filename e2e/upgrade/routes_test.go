@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// sharedRoutes has the fields of routes that 0.9.0 added.
+// sharedRoutes uses the route fields that 0.9.0 added.
 const sharedRoutes = `
 routes:
   POST /login: {auth: off, ip_requests_per_minute: 1}
@@ -25,7 +25,7 @@ routes:
   /legacy: {auth: required, key_header: X-Api-Key, key_only: true}
 `
 
-// issuerWithPEM returns the part of a policy that has an issuer whose key is in a PEM file, and a token of that issuer.
+// issuerWithPEM returns a policy fragment for an issuer whose key is in a PEM file, and a token signed by that issuer.
 func issuerWithPEM(t *testing.T) (policy, token string) {
 	private, _ := fixture.NewKeySet(t)
 	public, err := x509.MarshalPKIXPublicKey(private.Public())
@@ -42,10 +42,10 @@ func issuerWithPEM(t *testing.T) (policy, token string) {
 	return fmt.Sprintf("issuers: {login: {audience: api, project: %s, jwks_file: '%s'}}\n", uuid.New(), file), token
 }
 
-// shareRoutes checks that the first gateway applies sharedRoutes, and that the second shows its refusals.
+// checkSharedRoutes checks that the first gateway enforces sharedRoutes and that the second can look up its refusals.
 // userToken is from issuerWithPEM.
-func shareRoutes(t *testing.T, userToken string, first, second *harness.Gateway) {
-	stranger, user := first.ClientWith(t, ""), first.ClientWith(t, userToken)
+func checkSharedRoutes(t *testing.T, userToken string, first, second *harness.Gateway) {
+	anonymous, user := first.ClientWith(t, ""), first.ClientWith(t, userToken)
 	key := first.Client(t, uuid.New()).Credential
 
 	const app = "https://app.example.com"
@@ -57,12 +57,12 @@ func shareRoutes(t *testing.T, userToken string, first, second *harness.Gateway)
 		status int
 		origin string
 	}{
-		{"a preflight of the app", stranger.Do(preflight.With("Origin", app)), http.StatusNoContent, app},
-		{"an upload of a user", user.Do(upload), http.StatusOK, app},
-		{"an upload of a stranger", stranger.Do(upload), http.StatusUnauthorized, app},
-		{"a method that the pattern lacks", stranger.Do(harness.Get(upload.Path)), http.StatusOK, ""},
-		{"a key beside the API's token", first.ClientWith(t, "of-the-api").Do(harness.Get("/legacy").With("X-Api-Key", key)), http.StatusOK, ""},
-		{"a token without a key", user.Do(harness.Get("/legacy")), http.StatusUnauthorized, ""},
+		{"preflight from the app", anonymous.Do(preflight.With("Origin", app)), http.StatusNoContent, app},
+		{"upload by a user", user.Do(upload), http.StatusOK, app},
+		{"unauthenticated upload", anonymous.Do(upload), http.StatusUnauthorized, app},
+		{"method that doesn't match the pattern", anonymous.Do(harness.Get(upload.Path)), http.StatusOK, ""},
+		{"key alongside the API's own token", first.ClientWith(t, "of-the-api").Do(harness.Get("/legacy").With("X-Api-Key", key)), http.StatusOK, ""},
+		{"token without a key", user.Do(harness.Get("/legacy")), http.StatusUnauthorized, ""},
 	} {
 		if origin := c.got.Header.Get("Access-Control-Allow-Origin"); c.got.Status != c.status || origin != c.origin {
 			t.Errorf("%s: got %v for the origin %q, want %d for %q", c.name, c.got, origin, c.status, c.origin)
@@ -70,12 +70,12 @@ func shareRoutes(t *testing.T, userToken string, first, second *harness.Gateway)
 	}
 
 	upload.Body = strings.Repeat("x", 17)
-	for member, refusal := range map[string]harness.Response{
-		`"limit":"ip_requests_per_minute"`:   stranger.OverQuota(harness.Request{Method: http.MethodPost, Path: "/login"}),
+	for field, refusal := range map[string]harness.Response{
+		`"limit":"ip_requests_per_minute"`:   anonymous.OverQuota(harness.Request{Method: http.MethodPost, Path: "/login"}),
 		`"limit":"max_body"`:                 user.Do(upload).Want(http.StatusRequestEntityTooLarge, "payload_too_large"),
-		`"route":"PUT /videos/{id}/cover/*"`: stranger.Do(upload).Want(http.StatusUnauthorized, "unauthorized"),
-		`"method":"OPTIONS"`:                 stranger.Do(preflight.With("Origin", "https://other.example.com")).Want(http.StatusForbidden, "forbidden"),
+		`"route":"PUT /videos/{id}/cover/*"`: anonymous.Do(upload).Want(http.StatusUnauthorized, "unauthorized"),
+		`"method":"OPTIONS"`:                 anonymous.Do(preflight.With("Origin", "https://other.example.com")).Want(http.StatusForbidden, "forbidden"),
 	} {
-		second.UntilAdmin(t, "/audit?request_id="+refusal.Header.Get(harness.RequestIDHeader), member)
+		second.UntilAdmin(t, "/audit?request_id="+refusal.Header.Get(harness.RequestIDHeader), field)
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestStatus_PreviousReleaseAndThisOneShowEachOthersProblemsOnce(t *testing.T) {
+func TestStatus_ShowsEachProblemOnceAcrossReleases(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	broken := fixture.StartStaticAPI(t, http.StatusInternalServerError, "")
@@ -32,30 +32,30 @@ func TestStatus_PreviousReleaseAndThisOneShowEachOthersProblemsOnce(t *testing.T
 	old, current := harness.StartPrevious(t, given()), harness.Start(t, given())
 	project := uuid.New()
 
-	// until keeps calling failing routes, until gateway status at a gateway names each of these texts once.
+	// until keeps calling the failing routes until gateway status on the queried gateway shows each text exactly once.
 	failing := map[*harness.Gateway][]string{current: {"/search", "/billing"}}
-	until := func(asked *harness.Gateway, texts ...string) {
+	until := func(queried *harness.Gateway, texts ...string) {
 		t.Helper()
 		for began := time.Now(); ; time.Sleep(time.Second) {
 			for g, paths := range failing {
-				// With few requests, only all routes together would have enough failures, which is a further problem.
+				// With fewer requests, only the total across routes would have enough failures, which is reported as another problem.
 				for _, path := range slices.Repeat(paths, 10) {
 					g.Client(t, project).Do(harness.Get(path))
 				}
 			}
 
-			r := harness.Call(t, nil, "", "status", "--admin", asked.AdminURL)
+			r := harness.Call(t, nil, "", "status", "--admin", queried.AdminURL)
 			if !slices.ContainsFunc(texts, func(text string) bool { return strings.Count(r.Stdout, text) != 1 }) {
-				t.Logf("gateway status at %s:\n%s", asked.AdminURL, r.Stdout)
+				t.Logf("gateway status at %s:\n%s", queried.AdminURL, r.Stdout)
 				return
 			}
 			if time.Since(began) > 2*time.Minute {
-				t.Fatalf("gateway status at %s: got %+v, want each of %q once", asked.AdminURL, r, texts)
+				t.Fatalf("gateway status at %s: got %+v, want each of %q once", queried.AdminURL, r, texts)
 			}
 		}
 	}
 
-	// Both have the issuer's problem. Only the old one refuses its policy, and routes fail only at the current one.
+	// Both gateways fail to read the issuer's keys. Only the old one refuses its policy, and only the current one has failing routes.
 	harness.Rewrite(t, old.Settings["GATEWAY_POLICY_FILE"], "a mistake")
 	old.Signal(syscall.SIGHUP)
 	texts := []string{"The keys of issuer login can't be read", "GATEWAY_POLICY_FILE was refused", "/search fail for", "/billing fail for"}
@@ -89,7 +89,7 @@ func TestStatus_PreviousReleaseAndThisOneShowEachOthersProblemsOnce(t *testing.T
 	}
 }
 
-// If two releases had different digests for the same files, status would report a missed revocation during every upgrade.
+// If two releases computed different digests for the same files, status would report a missed revocation during every upgrade.
 func TestStatus_PreviousReleaseHasTheSameDigests(t *testing.T) {
 	t.Parallel()
 	_, publicKeys := fixture.NewKeySet(t)
@@ -109,9 +109,9 @@ func TestStatus_PreviousReleaseHasTheSameDigests(t *testing.T) {
 	})
 
 	if a, b := rows[0].RevocationsDigest, rows[1].RevocationsDigest; a == "" || a != b {
-		t.Errorf("the digests of the revocations are %q and %q, want the same one", a, b)
+		t.Errorf("the revocation digests are %q and %q, want them equal and nonempty", a, b)
 	}
 	if a, b := rows[0].KeysDigest, rows[1].KeysDigest; a == "" || a != b {
-		t.Errorf("the digests of the signing keys are %q and %q, want the same one", a, b)
+		t.Errorf("the signing key digests are %q and %q, want them equal and nonempty", a, b)
 	}
 }

@@ -42,31 +42,31 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 
 			for name, pair := range map[string][2]*harness.Gateway{"previous first": {previous, current}, "current first": {current, previous}} {
 				t.Run(name, func(t *testing.T) {
-					shareALease(t, pair[0], pair[1])
-					handOverALock(t, pair[0], pair[1])
-					shareALine(t, pair[0], pair[1])
-					shareAQuota(t, pair[0], pair[1])
-					shareACallersDay(t, pair[0], pair[1])
-					shareTheHistory(t, pair[0], pair[1])
-					shareRoutes(t, userToken, pair[0], pair[1])
+					checkSharedLease(t, pair[0], pair[1])
+					checkLockHandover(t, pair[0], pair[1])
+					checkSharedQueue(t, pair[0], pair[1])
+					checkSharedQuota(t, pair[0], pair[1])
+					checkSharedCallerQuota(t, pair[0], pair[1])
+					checkSharedHistory(t, pair[0], pair[1])
+					checkSharedRoutes(t, userToken, pair[0], pair[1])
 				})
 			}
-			shareRefusals(t, limited, previous, current)
+			checkSharedRefusals(t, limited, previous, current)
 			raceForLocks(t, previous, current)
-			shareUsage(t, previous, current)
-			shareTheJobs(t, previous, current)
-			listEachOther(t, previous, current)
+			checkSharedUsage(t, previous, current)
+			checkSharedJobs(t, previous, current)
+			checkGatewayList(t, previous, current)
 
 			held = current.Client(t, project).Renew("upgrade", owner, 900).Granted(http.StatusOK)
 			current.Stop()
 			previous.Kill()
-			previous.Run() // it has to accept whatever the current one has migrated
+			previous.Run() // must start even if the current release migrated the store
 			previous.Client(t, project).Read("upgrade").Shows(held)
 		})
 	}
 }
 
-func shareALease(t *testing.T, first, second *harness.Gateway) {
+func checkSharedLease(t *testing.T, first, second *harness.Gateway) {
 	project, owner := uuid.New(), uuid.New()
 	a, b := first.Client(t, project), second.Client(t, project)
 	held := a.Do(harness.Acquire("report", owner, 600).With(harness.HolderHeader, "cron-3 pid 4711")).Granted(http.StatusCreated)
@@ -80,7 +80,7 @@ func shareALease(t *testing.T, first, second *harness.Gateway) {
 
 	renewed := b.Renew("report", owner, 900).Granted(http.StatusOK)
 	if renewed.Token != held.Token {
-		t.Errorf("the fencing token has changed from %d to %d", held.Token, renewed.Token)
+		t.Errorf("the renewal changed the fencing token from %d to %d", held.Token, renewed.Token)
 	}
 	a.Read("report").Shows(renewed)
 
@@ -90,7 +90,7 @@ func shareALease(t *testing.T, first, second *harness.Gateway) {
 
 	fenced := harness.Get("/page").With("X-Volcano-Fence", fmt.Sprint("report=", held.Token))
 	if r := b.Do(fenced); r.Status != http.StatusOK {
-		t.Errorf("a fenced request: %v", r)
+		t.Errorf("fenced request while the lock is held: got %v, want 200", r)
 	}
 	b.Release("report", owner).Want(http.StatusNoContent, "")
 	a.Read("report").Free()
@@ -98,14 +98,14 @@ func shareALease(t *testing.T, first, second *harness.Gateway) {
 	a.Do(renewalByPost).Want(http.StatusConflict, "lock_ownership_lost")
 }
 
-// handOverALock releases a lock at the first gateway while a request waits for it at the second.
-func handOverALock(t *testing.T, first, second *harness.Gateway) {
+// checkLockHandover releases a lock at the first gateway while a request waits for it at the second.
+func checkLockHandover(t *testing.T, first, second *harness.Gateway) {
 	project, owner := uuid.New(), uuid.New()
 	holder, waiter := first.Client(t, project), second.Client(t, project)
 	held := holder.Acquire("report", owner, 600).Granted(http.StatusCreated)
 	waited := make(chan harness.Response, 1)
 	go func() {
-		r, _ := waiter.Send(harness.Acquire("report", uuid.New(), 600).With("Prefer", "wait=55")) // an error leaves no status
+		r, _ := waiter.Send(harness.Acquire("report", uuid.New(), 600).With("Prefer", "wait=55")) // on error, the status is 0
 		waited <- r
 	}()
 	testkit.Eventually(t, "the request is waiting", func() bool {
@@ -114,11 +114,11 @@ func handOverALock(t *testing.T, first, second *harness.Gateway) {
 	})
 	holder.Release("report", owner).Want(http.StatusNoContent, "")
 	if next := (<-waited).Granted(http.StatusCreated); next.Token <= held.Token {
-		t.Errorf("the fencing token %d follows %d", next.Token, held.Token)
+		t.Errorf("the waiter got fencing token %d, want one above %d", next.Token, held.Token)
 	}
 }
 
-func shareAQuota(t *testing.T, first, second *harness.Gateway) {
+func checkSharedQuota(t *testing.T, first, second *harness.Gateway) {
 	project := uuid.New()
 	a, b := first.Client(t, project), second.Client(t, project)
 	for range 2 { // a new minute may begin during one attempt
@@ -126,11 +126,11 @@ func shareAQuota(t *testing.T, first, second *harness.Gateway) {
 			return
 		}
 	}
-	t.Error("the gateways don't count against one quota")
+	t.Error("the gateways don't count requests against the same quota")
 }
 
-// shareACallersDay checks that both gateways count a visitor, and a user, under the same name.
-func shareACallersDay(t *testing.T, first, second *harness.Gateway) {
+// checkSharedCallerQuota checks that both gateways use the same daily counter for a visitor, and likewise for a user.
+func checkSharedCallerQuota(t *testing.T, first, second *harness.Gateway) {
 	for caller, grant := range map[string]auth.Grant{
 		"a visitor": {Kind: auth.Anon, Project: uuid.New()},
 		"a user":    {Kind: auth.AuthUser, Project: uuid.New(), UserID: "user-1", ExpiresAt: time.Now().Add(time.Hour)},
@@ -146,7 +146,7 @@ func shareACallersDay(t *testing.T, first, second *harness.Gateway) {
 	}
 }
 
-func shareTheHistory(t *testing.T, first, second *harness.Gateway) {
+func checkSharedHistory(t *testing.T, first, second *harness.Gateway) {
 	id := first.Client(t, uuid.New()).Acquire("recorded", uuid.New(), 600).Header.Get(harness.RequestIDHeader)
 	testkit.Eventually(t, "the other gateway finds the event", func() bool {
 		_, events := second.AdminGet("/audit?request_id=" + id)
@@ -154,16 +154,17 @@ func shareTheHistory(t *testing.T, first, second *harness.Gateway) {
 	})
 }
 
-// shareRefusals checks that each gateway shows which limit has refused a request at the other. The project may hold one lock.
-func shareRefusals(t *testing.T, project uuid.UUID, first, second *harness.Gateway) {
+// checkSharedRefusals checks that each gateway can show which limit refused a request on the other.
+// The project must be limited to one lease.
+func checkSharedRefusals(t *testing.T, project uuid.UUID, first, second *harness.Gateway) {
 	first.Client(t, project).Acquire("only", uuid.New(), 600).Granted(http.StatusCreated)
-	for refusing, asked := range map[*harness.Gateway]*harness.Gateway{first: second, second: first} {
+	for refusing, queried := range map[*harness.Gateway]*harness.Gateway{first: second, second: first} {
 		id := refusing.Client(t, project).Acquire("another", uuid.New(), 600).Header.Get(harness.RequestIDHeader)
-		asked.UntilAdmin(t, "/audit?request_id="+id, `"limit":"max_leases"`)
+		queried.UntilAdmin(t, "/audit?request_id="+id, `"limit":"max_leases"`)
 	}
 }
 
-// raceForLocks asks all gateways for the same locks at the same time.
+// raceForLocks requests the same locks from all gateways concurrently and checks that each is granted only once.
 func raceForLocks(t *testing.T, gateways ...*harness.Gateway) {
 	project := uuid.New()
 	var clients []*harness.Client
@@ -175,14 +176,14 @@ func raceForLocks(t *testing.T, gateways ...*harness.Gateway) {
 		var racers sync.WaitGroup
 		for i, c := range clients {
 			racers.Go(func() {
-				r, _ := c.Send(harness.Acquire(fmt.Sprint("race-", key), uuid.New(), 600)) // an error leaves no status
+				r, _ := c.Send(harness.Acquire(fmt.Sprint("race-", key), uuid.New(), 600)) // on error, the status is 0
 				statuses[i] = r.Status
 			})
 		}
 		racers.Wait()
 		slices.Sort(statuses)
 		if statuses[0] != http.StatusCreated || statuses[1] != http.StatusConflict || statuses[len(statuses)-1] != http.StatusConflict {
-			t.Errorf("statuses %v, want one 201 and otherwise 409", statuses)
+			t.Errorf("concurrent acquires: got statuses %v, want one 201 and the rest 409", statuses)
 		}
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// TestPreviousRelease_SharesTraffic uses what 0.10.0 added: the fields and filters of forwarded requests, the reports on
-// them, and rate_limit_reset.
+// TestPreviousRelease_SharesTraffic covers what 0.10.0 added: audit fields and filters for forwarded requests, traffic
+// reports, and rate_limit_reset.
 func TestPreviousRelease_SharesTraffic(t *testing.T) {
 	t.Parallel()
 	for kind, store := range map[string]func(*testing.T) string{
@@ -42,17 +42,18 @@ func TestPreviousRelease_SharesTraffic(t *testing.T) {
 			}
 
 			filters := []string{"--plan", "pro", "--route", "/orders", "--endpoint", "GET /orders/{id}", "--upstream", strings.TrimPrefix(api, "http://")}
-			for _, asked := range gateways {
-				for _, asking := range gateways {
-					untilBothAreShown(t, asking, asked, append([]string{"audit"}, filters...), `"upstream_ms":`, `"user_agent":"client-of-`)
-					untilBothAreShown(t, asking, asked, append([]string{"traffic", "--by", "agent"}, filters...), `"name":"client-of-`, `"requests":1,`)
+			for _, queried := range gateways {
+				for _, cli := range gateways {
+					untilBothReleasesShown(t, cli, queried, append([]string{"audit"}, filters...), `"upstream_ms":`, `"user_agent":"client-of-`)
+					untilBothReleasesShown(t, cli, queried, append([]string{"traffic", "--by", "agent"}, filters...), `"name":"client-of-`, `"requests":1,`)
 				}
 			}
 		})
 	}
 }
 
-// TestPreviousRelease_CountsAStreamOnce lets both releases report on a history and a log with an end event.
+// TestPreviousRelease_CountsAStreamOnce checks that neither release counts an end event as a second request, in either
+// the history or a log file.
 func TestPreviousRelease_CountsAStreamOnce(t *testing.T) {
 	t.Parallel()
 	api := fixture.StartStaticAPI(t, http.StatusOK, strings.Repeat("x", 1<<20)) // its size makes the response a stream
@@ -73,8 +74,8 @@ func TestPreviousRelease_CountsAStreamOnce(t *testing.T) {
 	})
 
 	for _, source := range [][]string{{"--admin", previous.AdminURL}, {"--admin", current.AdminURL}, {harness.WriteFile(t, "audit.jsonl", log)}} {
-		for _, asking := range []*harness.Gateway{previous, current} {
-			command := harness.CommandOf(t, asking.Program, nil, append([]string{"traffic", "--json"}, source...)...)
+		for _, cli := range []*harness.Gateway{previous, current} {
+			command := harness.CommandOf(t, cli.Program, nil, append([]string{"traffic", "--json"}, source...)...)
 			printed, err := command.CombinedOutput()
 			if err != nil || strings.Count(string(printed), `"requests":`) != 1 || !strings.Contains(string(printed), `"requests":1,`) {
 				t.Errorf("%s printed %s with the error %v, want one row with one request", command, printed, err)
@@ -83,7 +84,7 @@ func TestPreviousRelease_CountsAStreamOnce(t *testing.T) {
 	}
 }
 
-// TestPreviousRelease_SharesEstimatedCosts uses what 0.14.0 added: a sum in cost_field, and the mark on an estimate.
+// TestPreviousRelease_SharesEstimatedCosts covers what 0.14.0 added: sums in cost_field and the cost_estimated flag.
 func TestPreviousRelease_SharesEstimatedCosts(t *testing.T) {
 	t.Parallel()
 	const policy = "routes: {/: {auth: required, cost: 30, cost_field: input_tokens + 5*output_tokens}}"
@@ -99,15 +100,16 @@ func TestPreviousRelease_SharesEstimatedCosts(t *testing.T) {
 	}
 
 	for _, g := range gateways {
-		untilBothAreShown(t, g, g, []string{"audit", "--path", "/chat"}, `"cost_estimated":true`, `"credits":30`)
+		untilBothReleasesShown(t, g, g, []string{"audit", "--path", "/chat"}, `"cost_estimated":true`, `"credits":30`)
 	}
 }
 
-// untilBothAreShown runs a command of one gateway's release against a gateway, until its JSON has each text twice: once for each release.
-func untilBothAreShown(t *testing.T, asking, asked *harness.Gateway, args []string, texts ...string) {
+// untilBothReleasesShown runs a command from cli's release against the queried gateway until the JSON output contains
+// each text twice, once per release.
+func untilBothReleasesShown(t *testing.T, cli, queried *harness.Gateway, args []string, texts ...string) {
 	t.Helper()
 	testkit.Eventually(t, "gateway "+args[0]+" shows the requests of both releases", func() bool {
-		command := harness.CommandOf(t, asking.Program, nil, slices.Concat(args, []string{"--json", "--admin", asked.AdminURL})...)
+		command := harness.CommandOf(t, cli.Program, nil, slices.Concat(args, []string{"--json", "--admin", queried.AdminURL})...)
 		printed, err := command.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", command, err, printed)
