@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/gatewaytest"
 )
 
-func TestHooks_AdmitAUserFromLoginToLogout(t *testing.T) {
+func TestHooks_AdmitUserOnlyWhileLoggedIn(t *testing.T) {
 	g := start(t)
 	jar, err := cookiejar.New(nil)
 	must(t, err)
@@ -70,7 +70,7 @@ func start(t *testing.T) *gatewaytest.Gateway {
 	must(t, err)
 	t.Cleanup(func() { must(t, stop()) })
 
-	// The account's routes have got a free port, so the policy has to name that.
+	// The account server listens on a random port, so point the policy at it.
 	policy, err := os.ReadFile("policy.yaml")
 	must(t, err)
 	file := filepath.Join(t.TempDir(), "policy.yaml")

@@ -1,4 +1,4 @@
-"""Plays the gateway's part of a scenario, in place of http.client.HTTPSConnection."""
+"""Simulates the gateway in a conformance scenario by replacing http.client.HTTPSConnection."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from virtual_time import Clock
 
 SUITE = json.loads((Path(__file__).parents[3] / "clients/conformance/scenarios.json").read_text())
 
-# Operations are named by the method, and the path after /locks/nightly-report.
+# Maps a request's method and its path after /locks/nightly-report to an operation name.
 OPERATIONS = {"POST /lease": "acquire", "PATCH /lease": "renew", "DELETE /lease": "release", "GET ": "read"}
 
 UNTRUSTED = ssl.SSLCertVerificationError("certificate verify failed")
@@ -44,12 +44,12 @@ class ScriptedGateway:
         self.clock = clock
         self.key_file = key_file
 
-        self.problems: list[str] = []  # the client would catch exceptions
-        self.is_repeating = False  # the first step has had a request already
+        self.problems: list[str] = []  # collected rather than raised, because the client would catch exceptions
+        self.is_repeating = False  # steps[0] repeats and has already matched a request
         self.responded = 0.0
         self.token = ""
         self.work_ended = math.nan
-        self.reason = ""  # why the work has failed
+        self.reason = ""  # why the work failed
 
     def check(self, ok: object, problem: str) -> None:
         if not ok:
@@ -59,13 +59,13 @@ class ScriptedGateway:
         return self.steps[1:] if self.is_repeating else self.steps
 
     def peek(self) -> dict[str, Any]:
-        """Returns the step for a connection that is opened now."""
+        """Returns the step that a new connection would use, without consuming it."""
         is_over = self.is_repeating and self.clock.now >= self.steps[0]["until"]
         steps = self.steps[1:] if is_over else self.steps
         return steps[0] if steps else {"send": "nothing", "get": "broken connection", "at": [0, math.inf]}
 
     def take(self, operation: str) -> dict[str, Any]:
-        """Returns the step of a request, and checks the request's time."""
+        """Returns the step for a request and checks the request's timing."""
         if self.is_repeating and (self.steps[0]["send"] != operation or self.clock.now >= self.steps[0]["until"]):
             self.steps.pop(0)
             self.is_repeating = False
@@ -107,16 +107,16 @@ class ScriptedGateway:
     def check_request(self, step: dict[str, Any], body: str | None, headers: dict[str, str]) -> None:
         operation = step["send"]
         self.check(headers["Authorization"] == f"Bearer {self.key_file.read_text()}", f"{operation} has the wrong key")
-        may_not_wait = operation == "renew" and "prefer" not in step  # the shared scenarios leave that open
+        may_not_wait = operation == "renew" and "prefer" not in step  # the shared scenarios allow either
         preferences = (None, "wait=0") if may_not_wait else (step.get("prefer"),)
-        self.check(headers.get("Prefer") in preferences, f"{operation} has Prefer: {headers.get('Prefer')}")
+        self.check(headers.get("Prefer") in preferences, f"{operation} has Prefer: {headers.get('Prefer')}, want {preferences}")
         for name, want in {"User-Agent": "project-locks-python", "Content-Type": body and "application/json"}.items():
             self.check(headers.get(name) == want, f"{operation} has {name}: {headers.get(name)}, want {want}")
         if operation == "read":
             return
 
         self.token = self.token or headers["X-Volcano-Lock-Token"]
-        self.check(headers["X-Volcano-Lock-Token"] == self.token, f"{operation} has another lock token")
+        self.check(headers["X-Volcano-Lock-Token"] == self.token, f"{operation} has a different lock token than earlier requests")
         self.check(headers["X-Volcano-Lock-Holder"], f"{operation} names no holder")
         wanted_body = json.dumps({"ttl_seconds": self.ttl}) if operation in ("acquire", "renew") else None
         self.check(body == wanted_body, f"{operation} has the body {body}, want {wanted_body}")
@@ -134,7 +134,7 @@ class ScriptedGateway:
         header = headers.get("X-Volcano-Job", "")
         self.check(re.sub(r"(?<=ago=)[\d.]+", "", header) == wanted, f"{operation} has X-Volcano-Job: {header}, want {wanted}")
         ago = re.search(r"ago=([\d.]+)", header)
-        self.check(not ago or abs(self.clock.now - float(ago[1]) - self.work_ended) < 0.01, f"a wrong end of the run in {header}")
+        self.check(not ago or abs(self.clock.now - float(ago[1]) - self.work_ended) < 0.01, f"wrong run end time in {header}")
 
         reason = headers.get("X-Volcano-Job-Reason", "")
         wanted_reason = self.reason if wanted.startswith("failed") else ""
