@@ -67,7 +67,7 @@ func (p *pipes) serve(conn net.Conn, respond func(*http.Request)) {
 	}
 }
 
-// record records a request. A nil request means that the connection was closed.
+// record updates p for a request on the given connection. A nil request means that the connection was closed.
 func (p *pipes) record(number int, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -17,9 +17,9 @@ import (
 // Actions that the balancer can take on a request.
 const (
 	forward      = "forward"
-	drop         = "drop"          // close the connection without forwarding the request
+	drop         = "drop"          // close the connection without forwarding, as if it had been closed while idle
 	dropResponse = "drop response" // close the connection after the gateway applies the request
-	timeOut      = "time out"      // close the connection with a 408
+	timeOut      = "time out"      // close the connection with a 408, as if it had timed out while idle
 	refuse       = "refuse"
 )
 
@@ -155,7 +155,7 @@ func TestRepeat_ResendsOnNewConnection(t *testing.T) {
 	}
 }
 
-func TestRepeat_ReleaseSucceedsIfLockHasNewHolder(t *testing.T) {
+func TestRepeat_ResentReleaseSucceedsIfLockHasNewHolder(t *testing.T) {
 	b, client := startBalancer(t)
 	lease, err := client.Acquire(t.Context(), "job")
 	if err != nil {
@@ -222,7 +222,7 @@ func TestRepeat_DoesNotResendWaitingAcquiresOrJobReports(t *testing.T) {
 	}
 }
 
-func TestRepeat_ResendsRenewalWithPreferHeader(t *testing.T) {
+func TestRepeat_ResendsRenewalThatDoesNotWait(t *testing.T) {
 	b, client := startBalancer(t)
 	wantHeld(t, client, false)
 

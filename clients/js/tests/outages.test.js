@@ -87,7 +87,7 @@ test('idle connection: stays open when another request times out during DNS look
   assert.deepEqual(await client.send(renewal), renewed)
 })
 
-test('idle connections: a timeout closes only the connections to that gateway', async (t) => {
+test('idle connections: a timeout closes all connections to that gateway and no others', async (t) => {
   const [dropping, other] = [await startGateway(t), await startGateway(t)]
   resolveTo(t, '127.0.0.1')
   await Promise.all([dropping, dropping, dropping, other].map(({ client }) => client.send(renewal)))
