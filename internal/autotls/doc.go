@@ -23,5 +23,5 @@
 // A gateway normally merges once a minute. It merges once a second while it lacks a valid certificate or another
 // gateway is ordering. See schedule.go for the constants.
 //
-// TestSchedule_KeepsItsPromises checks these guarantees with a fake clock, from the point of view of clients and the CA.
+// TestSchedule_GuaranteesHoldUnderFaults checks these guarantees with a fake clock, from the point of view of clients and the CA.
 package autotls

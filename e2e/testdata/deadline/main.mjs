@@ -1,4 +1,4 @@
-// The JavaScript callers of TestBalancer_CallersWithADeadline. For each call, they print its start and whether it got the lock.
+// The JavaScript callers of TestBalancer_TimedOutWaitersDoNotStallLock. For each call, they print its start and whether it got the lock.
 import { setTimeout as sleep } from 'node:timers/promises'
 
 import { Locks } from '../../../clients/js/index.js'
