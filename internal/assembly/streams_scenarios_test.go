@@ -237,7 +237,7 @@ func (s *streamScenario) open(t *testing.T, addr, key string) (net.Conn, io.Read
 	if s.kind == webSocket {
 		upgrade = "Connection: Upgrade\r\nUpgrade: websocket\r\n"
 	}
-	fmt.Fprintf(conn, "%s %s HTTP/1.1\r\nHost: x\r\nUser-Agent: judge\r\nX-Request-Id: ticket-7\r\n"+
+	fmt.Fprintf(conn, "%s %s HTTP/1.1\r\nHost: x\r\nUser-Agent: checker\r\nX-Request-Id: ticket-7\r\n"+
 		"Authorization: Bearer %s\r\nX-Volcano-Request-Id: %s\r\n%s\r\n", method, path, key, s.id, upgrade)
 
 	reader := bufio.NewReader(conn)
