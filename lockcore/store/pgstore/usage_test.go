@@ -25,7 +25,7 @@ func TestUsage_EvictionKeepsDailyAndMonthlyTotals(t *testing.T) {
 	defer tables.db.Close()
 	usagetest.FillPastAndPresent(t, tables.Usage())
 	usagetest.WantAfterEviction(t, tables.Usage(), tables.EvictUsage, usage.Day, usage.Day, usage.Month, usage.Month)
-	server.Until(t, "SELECT pg_relation_size('gateway_audit.usage_hours') + pg_relation_size('gateway_audit.usage_callers') = 0")
+	server.Until(t, "SELECT WHERE pg_relation_size('gateway_audit.usage_hours') + pg_relation_size('gateway_audit.usage_callers') = 0")
 }
 
 func TestUsage_LockedTableLeavesAConnectionForTheHistory(t *testing.T) {
@@ -46,7 +46,7 @@ func TestUsage_LockedTableLeavesAConnectionForTheHistory(t *testing.T) {
 		defer cancel()
 		reads.Go(func() { _, _ = tables.Usage().Periods(ctx) })
 	}
-	server.Until(t, "SELECT count(*) >= 2 FROM pg_locks WHERE NOT granted")
+	server.Until(t, "SELECT FROM pg_locks WHERE NOT granted HAVING count(*) >= 2")
 
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
