@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"strings"
 	"sync"
 	"syscall"
@@ -115,9 +114,8 @@ func playRotation(e *auditEnv) {
 	e.open()
 
 	for range 3 {
-		logrotate := exec.CommandContext(e.t.Context(), "logrotate", "--force", "--state", config+".state", config) //nolint:gosec // our own arguments
-		if out, err := logrotate.CombinedOutput(); err != nil {
-			e.t.Fatalf("logrotate: %v: %s", err, out)
+		if err := rotateAuditLog(e.t, config, e.logPath); err != nil {
+			e.t.Fatal(err)
 		}
 		if e.random.IntN(2) == 0 {
 			e.gateway.Signal(syscall.SIGHUP)
