@@ -256,7 +256,7 @@ func TestBalancer_InterruptedCommandGetsNoLock(t *testing.T) {
 	})
 }
 
-// The manual's test has to distinguish a balancer that passes on a disconnect from one that doesn't.
+// The manual's test has to distinguish a balancer that propagates a disconnect from one that doesn't.
 func TestBalancer_DocumentedDisconnectTest(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
@@ -269,7 +269,7 @@ func TestBalancer_DocumentedDisconnectTest(t *testing.T) {
 	brokenBalancer := startHAProxyWith(t, server)
 	correctBalancer := startHAProxyWith(t, "option abortonclose", server)
 
-	// The waiter that should stay queued goes first, so that the other can't pass merely because its wait timed out.
+	// Kill the waiter behind the broken balancer first. If it's still queued later, the other wait can't have just timed out.
 	killDocumentedWaiter(t, broken, brokenBalancer)
 	killDocumentedWaiter(t, correct, correctBalancer)
 	time.Sleep(3 * time.Second) // as long as the manual says to wait

@@ -22,8 +22,8 @@ const (
 	scheduleOnce = 9 // seconds
 )
 
-// scheduleRounds run in order. Their number isn't a multiple of three, so across the timetables each of the three clients
-// goes first in every round.
+// scheduleRounds run in order, and the three clients take turns going first. The number of rounds isn't a multiple of
+// three, so each timetable starts with a different client.
 var scheduleRounds = []struct {
 	takes            int // seconds
 	sigterm, restart bool

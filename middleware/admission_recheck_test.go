@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// A flood of made-up key IDs can keep an unknown key classed as possibly new indefinitely, so that must not keep a stream open.
+// During a flood of made-up key IDs, the gateway can't tell whether an unknown key is new. The stream must end anyway.
 func TestRecheck_EndsAStreamWhoseKeyIsNotInTheSet(t *testing.T) {
 	public, private, _ := ed25519.GenerateKey(nil)
 	served := make(chan struct{}, 1)

@@ -28,7 +28,7 @@ func exampleOf(field reflect.StructField) (name, value string) {
 	return "", ""
 }
 
-func TestLimits_EveryFieldIsOfferedEverywhere(t *testing.T) {
+func TestLimits_EveryFieldAppearsInEachInterface(t *testing.T) {
 	t.Parallel()
 	h := newManagedHost(t)
 	var described struct {

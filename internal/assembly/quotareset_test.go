@@ -87,7 +87,7 @@ func TestResetHeader_SecondsFormat(t *testing.T) {
 	monthly := newProxyFixture(t, respondAsAsked, inSeconds+distantResetPolicy(), nil)
 	byMinute := newProxyFixture(t, respondAsAsked, inSeconds+"default: {requests_per_minute: 2}", nil)
 
-	// The gateway refuses the last request, even if a new minute begins after the first or second one.
+	// The gateway refuses the last request, even if a new minute begins after the first or second request.
 	for _, status := range []int{503, 200, 200, 200, 200} {
 		response, _ := byMinute.get(fmt.Sprint("/?status=", status))
 		wantReset(t, fmt.Sprint("a ", response.StatusCode, " under a limit per minute"), response, 1, 60)
