@@ -32,14 +32,18 @@ func (g failingRenewals) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func TestRun_MentionsClockOnlyIfItJumped(t *testing.T) {
 	const clock = "its clock was changed"
+
+	// This test can't set the client's clock, so it simulates a jump with a long gap between two lease checks.
+	const usual, jump = 100 * time.Millisecond, 16 * time.Second
 	for name, test := range map[string]struct {
 		status int
-		jumps  bool
+		gap    time.Duration
 	}{
-		"jump while a renewal is in flight": {0, true},
-		"jump and a failed renewal":         {http.StatusServiceUnavailable, true},
-		"no response":                       {0, false},
-		"failed renewal":                    {http.StatusServiceUnavailable, false},
+		"jump while a renewal is in flight": {0, jump},
+		"jump and a failed renewal":         {http.StatusServiceUnavailable, jump},
+		"no response":                       {0, usual},
+		"short freezes during an outage":    {0, 1300 * time.Millisecond},
+		"failed renewal":                    {http.StatusServiceUnavailable, usual},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -55,17 +59,12 @@ func TestRun_MentionsClockOnlyIfItJumped(t *testing.T) {
 				r := &lockedRun{Options: Options{TTL: 30 * time.Second, Grace: 14 * time.Second}, stderr: &p.stderr, holder: p}
 				c := command{lockedRun: r, lease: lease, started: time.Now()}
 
-				// This test can't set the client's clock, so it simulates a jump with a long gap between two lease checks.
-				gap := 100 * time.Millisecond
-				if test.jumps {
-					gap = 16 * time.Second
-				}
 				for c.stopIfNeeded(t.Context()); c.stopped == 0; c.stopIfNeeded(t.Context()) {
-					time.Sleep(gap)
+					time.Sleep(test.gap)
 				}
 
-				if said := p.stderr.String(); strings.Contains(said, clock) != test.jumps {
-					t.Errorf("with %v between checks: got the message %q, want it to contain %q: %t", gap, said, clock, test.jumps)
+				if said, want := p.stderr.String(), test.gap == jump; strings.Contains(said, clock) != want {
+					t.Errorf("with %v between checks: got the message %q, want it to contain %q: %t", test.gap, said, clock, want)
 				}
 			})
 		})
