@@ -14,11 +14,11 @@ const (
 	maxAttributeSize = 64 << 10
 )
 
-// copyAccess gives a file the group, mode and ACL of another. It stops at the first failure, because the mode alone
-// could admit the wrong group.
+// copyAccess gives a file the group, group permissions and ACL of another. It stops at the first failure, because the
+// mode alone could admit the wrong group. It never makes the file world-readable, even if an archived log was.
 func copyAccess(to, from *os.File) error {
 	info, err := from.Stat()
-	if err != nil || info.Mode()&0o077 == 0 { // the mode also shows what an ACL grants
+	if err != nil || info.Mode()&0o070 == 0 { // the mode also shows what an ACL grants
 		return err
 	}
 	created, err := to.Stat()
@@ -40,7 +40,7 @@ func copyAccess(to, from *os.File) error {
 			return os.NewSyscallError("fsetxattr", err)
 		}
 	}
-	return to.Chmod(info.Mode().Perm() | 0o600) // the gateway must be able to open the file
+	return to.Chmod(0o600 | info.Mode()&0o070)
 }
 
 func groupOf(info os.FileInfo) int {
