@@ -45,7 +45,7 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 	switch {
 	case !isByHook:
 		browser.AllowOrigin(c)
-		writeProblem(c, forwardingProblem(RecordOf(c), err))
+		writeProblem(c, forwardingProblem(c, err))
 		return
 	case byHook.IsWritten: // the proxy already set the status and headers
 		c.Response.SetBodyRaw(byHook.Body)
