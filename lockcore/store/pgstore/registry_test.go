@@ -95,7 +95,7 @@ func TestRegistry_CreatesSchemaOnlyOnFirstConnection(t *testing.T) {
 
 	server.Exec(t, "DROP SCHEMA gateway_registry CASCADE")
 	for range 2 {
-		wantRegistryError(t, s.Append(t.Context(), changes.Position{}, nil), changes.ErrNotApplied, "restore it")
+		wantRegistryError(t, s.Append(t.Context(), changes.Position{}, nil), changes.ErrNotApplied, "docs/postgres.md#a-table-is-missing")
 		if err := readAll(t, s); postgres.Code(err) != postgres.NoTable {
 			t.Errorf("reading a dropped table: got %v, want the server's error", err)
 		}
