@@ -44,7 +44,7 @@ func (p *parser) compareMerges(n *yaml.Node, merges []mergeKey, probe *parser) {
 	}
 
 	type source struct {
-		line  int // of the << key
+		line  int // line number of the << key
 		value *yaml.Node
 	}
 	winners := map[string]source{}
