@@ -74,7 +74,7 @@ func TestScale_UsageOfManyCallers(t *testing.T) {
 	fixture.UntilUsageHas(t, gateways[0], sent.Load()+projects) // including the acquires
 
 	if total := fixture.UsageTotal(t, gateways[0], "--since", "2d", "--by", "day"); total.Requests != sent.Load() || next.Load() < callers {
-		t.Errorf("usage has %d of %d requests, from about %d callers", total.Requests, sent.Load(), next.Load())
+		t.Errorf("usage: got %d requests from about %d callers, want %d from at least %d", total.Requests, next.Load(), sent.Load(), callers)
 	}
 	for project, owner := range leases {
 		gateways[1].Client(t, project).Renew("job", owner, 3600).Granted(http.StatusOK)

@@ -42,7 +42,7 @@ func TestResetHeader_DistantResetIsOmittedFrom413And503(t *testing.T) {
 		response, _ := monthly.get(target)
 		h := response.Header
 		if (h.Get("X-RateLimit-Reset") != "") != isKept || h.Get("Retry-After") != "7" || h.Get("X-RateLimit-Limit") != "99" {
-			t.Errorf("%d under a monthly limit has %v, want Retry-After, the limit, and the reset: %t", status, h, isKept)
+			t.Errorf("status %d under a monthly limit: got the headers %v, want Retry-After 7, a limit of 99, and X-RateLimit-Reset present = %t", status, h, isKept)
 		}
 
 		if response, _ := byMinute.get(target); response.Header.Get("X-RateLimit-Reset") == "" {

@@ -115,7 +115,8 @@ func TestStreams_TableAppearsOnlyIfAStreamEnded(t *testing.T) {
 
 	r := build(Spec{By: ByMinute}, Source{}, ended("/chat", eventcode.ByAPI, 150))
 	if rows := r.Table(OrderRequests, 1).Streams.Rows; r.IsEmpty() || r.HasRequests() || rows[0].Name != "2026-12-17 04:53" {
-		t.Errorf("a stream that began before the span is in %s; want the minute of its end, in a report without requests", rows[0].Name)
+		t.Errorf("a stream that began before the span: got the row %q, IsEmpty = %t and HasRequests = %t; want 2026-12-17 04:53, when it ended, and both false",
+			rows[0].Name, r.IsEmpty(), r.HasRequests())
 	}
 }
 
