@@ -81,16 +81,20 @@ func TestFollowKeys_KeepsSecretFromEnvironment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	keys, err := s.FollowKeys(func(secrets [][]byte, jwks []byte) error {
-		if len(secrets) != 1 || string(secrets[0]) != testSecret || string(jwks) != testKeySet {
-			t.Errorf("FollowKeys: got %d secrets and key set %s, want the environment's secret and the file's key set", len(secrets), jwks)
-		}
+	var secrets [][]byte
+	var jwks []byte
+	keys, err := s.FollowKeys(func(newSecrets [][]byte, newJWKS []byte) error {
+		secrets, jwks = newSecrets, newJWKS
 		return nil
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	_ = keys.Close()
+
+	if len(secrets) != 1 || string(secrets[0]) != testSecret || string(jwks) != testKeySet {
+		t.Errorf("FollowKeys: got %d secrets and key set %s, want the environment's secret and the file's key set", len(secrets), jwks)
+	}
 }
 
 func TestFollowKeys_WithoutFiles(t *testing.T) {

@@ -127,9 +127,12 @@ func TestRenewal_SpreadsProjectsOverInterval(t *testing.T) {
 		for _, call := range calls {
 			bySecond[call.at.Unix()]++
 		}
+		if len(calls) != 600 {
+			f.Errorf("600 projects got %d renewals in 3 seconds, want 600", len(calls))
+		}
 		for _, n := range bySecond {
-			if n > 250 || len(calls) != 600 {
-				f.Errorf("600 projects got %d renewals in 3 seconds and %d in a single second, want 600 and about 200", len(calls), n)
+			if n > 250 {
+				f.Errorf("600 projects got %d renewals in a single second, want about 200", n)
 			}
 		}
 		if f.store.most != maxRenewalCalls {
