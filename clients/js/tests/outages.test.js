@@ -103,7 +103,7 @@ test('idle connections: a timeout closes all connections to that gateway and no 
 })
 
 for (const first of ['refuses', 'is silent too']) {
-  test(`silent last address: doesn't use up the timeout if the first ${first}`, { skip }, async (t) => {
+  test(`silent last address: doesn't use up the timeout if the first address ${first}`, { skip }, async (t) => {
     const port = await listenSilently(t, '127.0.0.3')
     if (first !== 'refuses') await listenSilently(t, '127.0.0.2', port)
     resolveTo(t, '127.0.0.2', '127.0.0.3')

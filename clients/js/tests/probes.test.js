@@ -1,4 +1,6 @@
-// Tests the limits on the probes sent after a 502, 503 or 504. e2e/connections checks that probes prevent lost locks.
+// After a 502, 503 or 504, the client sends a probe: it reads the lock over a new connection to see if that one works.
+// These tests check when it switches connections, when it skips the probe, and that it probes at most every two seconds.
+// e2e/connections checks that probes prevent lost locks.
 
 import assert from 'node:assert/strict'
 import dns from 'node:dns'
@@ -55,7 +57,7 @@ for (const [who, status, body, used, open] of [
   ['another server', 200, '{}', [0, 0, 0, 0], [true, false, false]],
   ['another server', 404, '', [0, 0, 0, 0], [true, false, false]]
 ]) {
-  test(`probe: after a ${status} from ${who}, renewals use the connections ${used}`, async (t) => {
+  test(`probe: renewals ${used.includes(1) ? 'switch' : 'do not switch'} connections if the probe gets a ${status} from ${who}`, async (t) => {
     const { client, sockets, renewAt } = await start(t, { status, body })
     client.whileRetrying(new Promise(() => {}))
 

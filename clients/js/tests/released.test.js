@@ -1,4 +1,5 @@
-// Checks the exports that users rely on. compat/ checks that index.d.ts still declares them, and types.ts uses their members.
+// Checks that released exports still exist at run time. compat/ checks that index.d.ts still declares them.
+// types.ts checks that code using the exports' methods and properties still compiles.
 
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
