@@ -1,4 +1,4 @@
-// Uses everything that index.d.ts declares. This file is type-checked by tsc but never run.
+// Checks that typical code compiles against index.d.ts. This file is type-checked by tsc but never run.
 
 import { type Lease, type Lock, LockHeldError, LockLostError, Locks, ResponseError } from '../index.js'
 
