@@ -243,7 +243,7 @@ func (s *target) sendAll(text string) error {
 	_ = conn.(*net.TCPConn).CloseWrite() //nolint:errcheck // a TCP connection
 	responses, err := io.ReadAll(conn)
 	if err == nil && len(responses) == 0 && strings.Contains(strings.TrimLeft(text, "\r\n"), "\r\n\r\n") {
-		return errors.New("got no response to a request with complete headers, want one")
+		return errors.New("the request has complete headers, but the gateway closed the connection without responding")
 	}
 	if strings.HasPrefix(text, http.MethodHead+" ") && !errors.Is(err, os.ErrDeadlineExceeded) {
 		return nil // checkResponses expects bodies, which HEAD responses don't have

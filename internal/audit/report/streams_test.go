@@ -114,9 +114,11 @@ func TestStreams_TableAppearsOnlyIfAStreamEnded(t *testing.T) {
 	}
 
 	r := build(Spec{By: ByMinute}, Source{}, ended("/chat", eventcode.ByAPI, 150))
-	if rows := r.Table(OrderRequests, 1).Streams.Rows; r.IsEmpty() || r.HasRequests() || rows[0].Name != "2026-12-17 04:53" {
-		t.Errorf("a stream that began before the span: got the row %q, IsEmpty = %t and HasRequests = %t; want 2026-12-17 04:53, when it ended, and both false",
-			rows[0].Name, r.IsEmpty(), r.HasRequests())
+	if r.IsEmpty() || r.HasRequests() {
+		t.Errorf("a report with only a stream's end event: got IsEmpty = %t and HasRequests = %t, want both false", r.IsEmpty(), r.HasRequests())
+	}
+	if rows := r.Table(OrderRequests, 1).Streams.Rows; rows[0].Name != "2026-12-17 04:53" {
+		t.Errorf("a stream that began before the span: got row %q, want 2026-12-17 04:53, the minute it ended", rows[0].Name)
 	}
 }
 
