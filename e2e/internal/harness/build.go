@@ -16,7 +16,7 @@ import (
 )
 
 // previousRelease is the commit of the previous release, which must be able to share a store with this version.
-const previousRelease = "e8b45e3d"
+const previousRelease = "10d34ef4"
 
 var binary string // set by Suite.Run
 
