@@ -1,0 +1,105 @@
+package ineffective
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/internal/edge/routing"
+)
+
+// ownListeners warns about upstreams that are one of the gateway's own listeners. It resolves no names, so it misses
+// an upstream that gets there through DNS or another proxy.
+func (f *finder) ownListeners(table *routing.Table) {
+	warned := map[string]bool{} // many routes may share GATEWAY_UPSTREAM
+	for _, route := range table.Routes() {
+		text := f.ownListener(table, route)
+		if text == "" {
+			continue
+		}
+
+		warning := "GATEWAY_UPSTREAM: " + text
+		if route.Upstream != nil {
+			warning = f.policy.Warning(route.Base.Line, "upstream of route "+route.Base.Prefix, text)
+		}
+		if !warned[warning] {
+			warned[warning] = true
+			f.warnings = append(f.warnings, warning)
+		}
+	}
+}
+
+// ownListener returns the harm in forwarding the route's requests to the gateway itself, or "" if there is none.
+func (f *finder) ownListener(table *routing.Table, route *routing.Route) string {
+	const own = "%s is the gateway's own address (%s), so %s"
+	if !route.Forwards() {
+		return ""
+	}
+	path := pathAtUpstream(route)
+
+	// A route may be an alias that sends its requests through the gateway again, to a route with a real upstream.
+	if at := reached(route, f.Addr); at != "" {
+		if next := table.Covering(path); next.Forwards() && reached(next, f.Addr) != "" {
+			return fmt.Sprintf(own, at, "GATEWAY_ADDR", "requests loop and are counted several times; use your API's address")
+		}
+	}
+	if at := reached(route, f.RedirectAddr); at != "" {
+		return fmt.Sprintf(own, at, "GATEWAY_REDIRECT_ADDR", "clients are redirected in a loop; use your API's address")
+	}
+	if at := reached(route, f.AdminAddr); at != "" && f.AdminPasswordFile == "" && isPublic(route) && !needsNoPassword(path) {
+		return fmt.Sprintf(own, at, "GATEWAY_ADMIN_ADDR", "the public can read the console and every project's audit events; "+
+			"use your API's address, or limit the route's auth to your own project")
+	}
+	return ""
+}
+
+// isPublic reports whether anyone can use the route, if necessary with an anon key.
+func isPublic(route *routing.Route) bool {
+	return route.AdmitsUnauthenticated() && route.AllowedIPs.Value == nil && len(route.Filters.Value) == 0
+}
+
+// needsNoPassword reports whether the admin listener serves a path even if it has a password.
+func needsNoPassword(path string) bool {
+	first, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	return slices.Contains([]string{"healthz", "readyz", "metrics"}, first)
+}
+
+// pathAtUpstream returns the route's own path as the upstream sees it.
+func pathAtUpstream(route *routing.Route) string {
+	_, path, _ := strings.Cut(route.Prefix, "/") // a pattern may begin with a method
+	return route.Target.Path + "/" + strings.TrimPrefix(strings.TrimPrefix("/"+path, route.Stripped), "/")
+}
+
+// reached returns the first of the route's upstream addresses that leads to the listener, or "".
+func reached(route *routing.Route, listener string) string {
+	bound, boundPort, err := net.SplitHostPort(strings.ToLower(listener))
+	if err != nil { // there is no such listener, or it's a Unix socket
+		return ""
+	}
+
+	for _, address := range route.Target.Addresses() {
+		if host, port, _ := net.SplitHostPort(address); port == boundPort && isSameHost(host, bound) {
+			return address
+		}
+	}
+	return ""
+}
+
+// isSameHost reports whether a connection to host can arrive at a listener that is bound to the given host.
+func isSameHost(host, bound string) bool {
+	isAny := func(host string) bool { return host == "" || host == "0.0.0.0" || host == "::" }
+	isLocalhost := func(host string) bool { return host == "localhost" || host == "127.0.0.1" || host == "::1" }
+	ip, _ := netip.ParseAddr(host)
+
+	switch {
+	case host == bound:
+		return true
+	case isAny(bound):
+		return isAny(host) || isLocalhost(host) || ip.IsLoopback()
+	case host == "localhost", isAny(host):
+		return isLocalhost(bound)
+	}
+	return bound == "localhost" && isLocalhost(host)
+}

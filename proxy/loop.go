@@ -1,0 +1,77 @@
+package proxy
+
+import (
+	"bytes"
+	"crypto/hmac"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/middleware"
+)
+
+// An upstream can lead back to the gateway, which would then count and bill one request again and again. Each pass
+// therefore adds a mark to the request, and a request with maxPasses marks is refused.
+//
+// The refusal travels back through the passes as a 400 with headerLoop, and none of them charges credits. Only the first
+// pass turns it into a 502, which is logged and raises alarms. That pass got a request without marks, so no client can
+// have forged them. A 5xx inside the loop would also invite a load balancer to retry at every pass.
+//
+// The marks aren't sent in CDN-Loop (RFC 8586), because some APIs expect that header to be exactly "cloudflare".
+const (
+	headerVia  = "X-Volcano-Via"  // request header with one mark per pass
+	headerLoop = "X-Volcano-Loop" // response header that identifies errLoop
+
+	maxPasses = 10 // leaves room for chained gateways, and for APIs that call back and copy all headers
+)
+
+var (
+	errLoop = middleware.Invalid("The request has passed through the gateway too many times, so it was stopped as a forwarding loop.")
+
+	errUpstreamLoops = upstreamUnavailable("The request kept returning to the gateway, so it was stopped as a forwarding loop; "+
+		"the upstream may have processed it.",
+		errors.New("forwarding loop: the request kept returning to a gateway; check that the upstream leads to your API, "+
+			"and that the API doesn't keep calling itself"))
+)
+
+// newMark returns the mark for headerVia. Gateways with the same signing secret share it, so a loop through a load
+// balancer is no longer than a direct one. Clients can't guess it, or they could make an API's callback fail.
+func newMark(settings configs.Settings) []byte {
+	if len(settings.Secrets) == 0 {
+		return []byte(rand.Text())
+	}
+
+	mac := hmac.New(sha256.New, settings.Secrets[0].Bytes())
+	mac.Write([]byte(headerVia))
+	return hex.AppendEncode(nil, mac.Sum(nil)[:8])
+}
+
+// checkPasses refuses a request that keeps returning. It counts substrings because a proxy may have joined the lines.
+func (p *Proxy) checkPasses(header *fasthttp.RequestHeader) error {
+	passes := 0
+	for _, marks := range header.PeekAll(headerVia) {
+		passes += bytes.Count(marks, p.mark)
+	}
+	if passes >= maxPasses {
+		return errLoop
+	}
+	return nil
+}
+
+// checkLoop returns an error if the upstream's response is a gateway's errLoop.
+func (x *exchange) checkLoop() error {
+	isLoopHeader := func(h header) bool { return middleware.IsHeader(h.name, headerLoop) }
+	switch {
+	case x.response.status != http.StatusBadRequest || !slices.ContainsFunc(x.response.headers, isLoopHeader):
+		return nil
+	case x.hasMarks:
+		return errLoop
+	}
+	return errUpstreamLoops
+}
