@@ -98,7 +98,7 @@ func copyUsage(ctx context.Context, from, to history.UsageAndLists, sourceFile s
 		fmt.Fprintf(progress, "warning: no usage was copied because %s is missing or empty; a backup needs that file too. "+
 			"If the gateways use GATEWAY_AUDIT_HISTORY, set it for this command\n", sourceFile)
 	case errors.Is(err, usage.ErrNoUsage), errors.Is(err, usage.ErrUnreadable) && errors.Is(err, storeerr.ErrNoTables):
-		fmt.Fprintln(progress, "warning: no usage was copied because the source has none or lacks a table; "+
+		fmt.Fprintln(progress, "warning: no usage was copied because the source has none; "+
 			"if the gateways keep usage on another server, see docs/usage.md#moving-usage")
 	case err != nil:
 		return err
