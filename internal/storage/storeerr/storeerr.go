@@ -7,6 +7,10 @@ import (
 	"fmt"
 )
 
+// StartsEmpty is the caution that accompanies any advice to use another store or registry.
+const StartsEmpty = "a new store or registry starts without leases, bills or revocations unless you copy them " +
+	"(see docs/stores.md#moving-to-another-store)"
+
 // ErrInUse means that another process has opened the local store.
 var ErrInUse = errors.New("in use by another process")
 

@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/storage/storeerr"
 )
 
 // registryFormat is the version of the layout below. Increment it for any change that an older gateway would misread.
@@ -40,7 +41,7 @@ func checkRegistryFormat(tx *bbolt.Tx) error {
 
 	registry := tx.Bucket(registryBucket)
 	if registry == nil {
-		return errors.New("it isn't a registry: give the registry its own file")
+		return errors.New("it isn't a registry: give the registry its own file; " + storeerr.StartsEmpty)
 	}
 	return checkFormatVersion(registry.Get(formatKey), registryFormat, errRegistryDamaged)
 }
