@@ -90,8 +90,14 @@ func (s *copySide) usageFile() string {
 }
 
 // copyUsage copies daily and monthly usage. It prints a warning if the source is empty, and returns an error if the
-// source is unreadable. sourceFile is the path returned by the source's usageFile method.
+// source is unreadable or has lost a table. sourceFile is the path returned by the source's usageFile method.
 func copyUsage(ctx context.Context, from, to history.UsageAndLists, sourceFile string, progress io.Writer) error {
+	if source, hasTables := from.Usage.(interface{ CheckTables(context.Context) error }); hasTables {
+		if err := source.CheckTables(ctx); err != nil {
+			return fmt.Errorf("%w: %w", usage.ErrUnreadable, err)
+		}
+	}
+
 	caveats, err := usage.Copy(ctx, from.UsageLocation(), to.UsageLocation())
 	switch {
 	case errors.Is(err, usage.ErrNoUsage) && sourceFile != "":
