@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
@@ -13,6 +14,8 @@ import (
 // ownListeners warns about upstreams that are one of the gateway's own listeners. It resolves no names, so it misses
 // an upstream that gets there through DNS or another proxy.
 func (f *finder) ownListeners(table *routing.Table) {
+	defer f.truncate(len(f.warnings), "routes")
+
 	warned := map[string]bool{} // many routes may share GATEWAY_UPSTREAM
 	for _, route := range table.Routes() {
 		text := f.ownListener(table, route)
@@ -48,16 +51,18 @@ func (f *finder) ownListener(table *routing.Table, route *routing.Route) string 
 	if at := reached(route, f.RedirectAddr); at != "" {
 		return fmt.Sprintf(own, at, "GATEWAY_REDIRECT_ADDR", "clients are redirected in a loop; use your API's address")
 	}
-	if at := reached(route, f.AdminAddr); at != "" && f.AdminPasswordFile == "" && isPublic(route) && !needsNoPassword(path) {
-		return fmt.Sprintf(own, at, "GATEWAY_ADMIN_ADDR", "the public can read the console and every project's audit events; "+
-			"use your API's address, or limit the route's auth to your own project")
+	if at := reached(route, f.AdminAddr); at != "" && f.AdminPasswordFile == "" && !isRestricted(route) && !needsNoPassword(path) {
+		return fmt.Sprintf(own, at, "GATEWAY_ADMIN_ADDR", "anyone the route allows can read the console and every project's audit events; "+
+			"use your API's address, or limit the route's auth to your own project's service-role keys")
 	}
 	return ""
 }
 
-// isPublic reports whether anyone can use the route, if necessary with an anon key.
-func isPublic(route *routing.Route) bool {
-	return route.AdmitsUnauthenticated() && route.AllowedIPs.Value == nil && len(route.Filters.Value) == 0
+// isRestricted reports whether the route is limited to certain projects, addresses or filters. Roles, plans and
+// permissions don't count, because customers have them too. Neither does a project whose public anon key is admitted.
+func isRestricted(route *routing.Route) bool {
+	hasProjects := route.Requirement != nil && route.Requirement.Projects != nil && !route.AdmitsUnauthenticated()
+	return hasProjects || route.AllowedIPs.Value != nil || len(route.Filters.Value) > 0
 }
 
 // needsNoPassword reports whether the admin listener serves a path even if it has a password.
@@ -97,9 +102,21 @@ func isSameHost(host, bound string) bool {
 	case host == bound:
 		return true
 	case isAny(bound):
-		return isAny(host) || isLocalhost(host) || ip.IsLoopback()
+		return isAny(host) || isLocalhost(host) || ip.IsLoopback() || isOwnIP(ip)
 	case host == "localhost", isAny(host):
 		return isLocalhost(bound)
 	}
 	return bound == "localhost" && isLocalhost(host)
+}
+
+// interfaceAddrs is cached because it costs system calls, and every status report checks every route.
+var interfaceAddrs = sync.OnceValues(net.InterfaceAddrs)
+
+// isOwnIP reports whether ip belongs to one of this machine's network interfaces.
+func isOwnIP(ip netip.Addr) bool {
+	addresses, _ := interfaceAddrs() // a sandbox may forbid the call, which only costs a warning
+	return slices.ContainsFunc(addresses, func(address net.Addr) bool {
+		network, ok := address.(*net.IPNet)
+		return ok && network.IP.Equal(ip.AsSlice())
+	})
 }
