@@ -1,10 +1,12 @@
 package upgrade
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -68,12 +70,28 @@ func TestPreviousRelease_SharesAJob(t *testing.T) {
 	}
 	fixture.RunTogether(t, c, "old-first", old(previous.URL))
 	fixture.StartRun(t, c, "old-first", "--every", "24h", "--", "false").WantExit(0, "nothing to do")
-	rows, _ := fixture.Jobs(t, current)
-	for _, row := range rows {
-		if row.LastSuccess == nil && row.Name != "mixed" { // for that job, the current gateway may never have seen a mark
-			t.Errorf("job %s has no recorded success", row.Name)
+
+	wantSuccesses(t, current, "balanced", "mixed", "new-first", "old-first")
+	wantSuccesses(t, previous, "balanced", "mixed", "new-first", "old-first")
+}
+
+// wantSuccesses waits until the gateway lists a success for exactly the given jobs. The names must be sorted.
+func wantSuccesses(t *testing.T, g *harness.Gateway, want ...string) {
+	t.Helper()
+	var got []string
+	defer func() { t.Logf("%s listed successes for %q", g.Program, got) }()
+
+	testkit.Eventually(t, fmt.Sprintf("%s lists successes for %q", g.Program, want), func() bool {
+		got = nil
+		rows, _ := fixture.Jobs(t, g)
+		for _, row := range rows {
+			if row.LastSuccess != nil {
+				got = append(got, row.Name)
+			}
 		}
-	}
+		slices.Sort(got)
+		return slices.Equal(got, want)
+	})
 }
 
 func TestPreviousRelease_DetectsDeadWorker(t *testing.T) {
