@@ -31,7 +31,7 @@ func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 		t.Run(name, func(t *testing.T) {
 			all := open(t)
 			if keeper, ok := store.As[store.LimitKeeper](all[0].Store); !ok || !keeper.KeepsLimits() {
-				t.Skip("the store isn't a store.LimitKeeper")
+				skipIfCustom(t, all[0].Store, "the store isn't a store.LimitKeeper")
 			}
 			run(t, newGateways(t, all))
 		})

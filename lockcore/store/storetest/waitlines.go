@@ -340,7 +340,7 @@ func testReturn(t *testing.T, d *driver) {
 func testWaiters(t *testing.T, d *driver) {
 	reader, ok := store.As[store.LineReader](d.Store)
 	if !ok {
-		t.Skip("the store can't say who waits")
+		skipIfCustom(t, d.Store, "the store can't say who waits")
 	}
 	w := d.queue(time.Minute, 1, 2, 1)
 	w[0].end(false) // still listed, because it's about to poll again
