@@ -28,7 +28,7 @@ func TestStatus_EveryGatewayShowsAConflict(t *testing.T) {
 		// This is the cron command in docs/monitoring.md.
 		r := harness.Call(t, nil, "", "status", "--quiet", "--admin", asked.AdminURL, "--admin", fallback.AdminURL)
 		if r.Code != 1 || strings.Count(r.Stdout, "two owners") != 1 || !strings.Contains(r.Stdout, want) {
-			t.Errorf("gateway status at the finder (%t): got %+v, want exit code 1 and one notice with %q", asked == finder, r, want)
+			t.Errorf("gateway status (on the gateway that found the conflict: %t): got %+v, want exit code 1 and one notice with %q", asked == finder, r, want)
 		}
 	}
 }

@@ -44,7 +44,7 @@ var (
 )
 
 // newMark returns the mark for headerVia. Gateways with the same signing secret share it, so a loop through a load
-// balancer is no longer than a direct one. Clients can't guess it, or they could make an API's callback fail.
+// balancer is no longer than a direct one. It must be unguessable, or clients could make an API's callback fail.
 func newMark(settings configs.Settings) []byte {
 	if len(settings.Secrets) == 0 {
 		return []byte(cryptorand.Text())
@@ -65,7 +65,8 @@ func (x *exchange) appendVia(b []byte) []byte {
 	return append(b, "\r\n"...)
 }
 
-// checkPasses refuses a request that keeps returning. It counts substrings because a proxy may have joined the lines.
+// checkPasses refuses a request that keeps returning. It counts substrings because a proxy may have joined the
+// header's values into one line.
 func (p *Proxy) checkPasses(header *fasthttp.RequestHeader) error {
 	passes := 0
 	for _, marks := range header.PeekAll(headerVia) {

@@ -40,6 +40,6 @@ func TestFleet_ReportChangesWithRecoveriesAndConflicts(t *testing.T) {
 
 	all, err := g.records.Fleet.List(t.Context())
 	if err != nil || len(all) != 1 || !all[0].LastConflict.Equal(at) || all[0].Recoveries != 2 {
-		t.Errorf("with the recoveries %+v: got the reports %+v and the error %v, want one with that count and conflict", recoveries, all, err)
+		t.Errorf("with recoveries %+v: got reports %+v and error %v, want one with that count and conflict", recoveries, all, err)
 	}
 }

@@ -6,16 +6,13 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// previousKeySet ends the help of the metrics that count failed fetches.
-const previousKeySet = "The last good set stays active, unless the fetch returned a set with no usable keys, which replaces it."
-
 // NewIssuers returns a collector for the key sets of the policy's issuers.
 func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
 	labels := []string{"issuer"}
 	var (
 		keys       = prometheus.NewDesc("gateway_issuer_keys", "Keys in the issuer's current key set.", labels, nil)
 		fetches    = prometheus.NewDesc("gateway_issuer_fetches_total", "Fetches of the issuer's key set, including failed ones.", labels, nil)
-		failures   = prometheus.NewDesc("gateway_issuer_failures_total", "Failed fetches of the issuer's key set. "+previousKeySet, labels, nil)
+		failures   = prometheus.NewDesc("gateway_issuer_failures_total", "Failed fetches of the issuer's key set. The last good set stays active, unless the fetch returned a set with no usable keys, which replaces it.", labels, nil)
 		successful = prometheus.NewDesc("gateway_issuer_last_fetch_successful",
 			"1 if the last fetch of the issuer's key set succeeded, 0 if it failed or none has finished yet.", labels, nil)
 		lastSuccess = prometheus.NewDesc("gateway_issuer_last_success_timestamp_seconds",

@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// ownListeners warns about upstreams that are one of the gateway's own listeners. It resolves no names, so it misses
-// an upstream that gets there through DNS or another proxy.
+// ownListeners warns about upstreams that are one of the gateway's own listeners. It doesn't resolve names, so it
+// misses an upstream that reaches a listener through DNS or another proxy.
 func (f *finder) ownListeners(table *routing.Table) {
 	defer f.truncate(len(f.warnings), "routes")
 
@@ -34,7 +34,7 @@ func (f *finder) ownListeners(table *routing.Table) {
 	}
 }
 
-// ownListener returns the harm in forwarding the route's requests to the gateway itself, or "" if there is none.
+// ownListener returns a warning if the route forwards to the gateway itself and that is harmful, or "" otherwise.
 func (f *finder) ownListener(table *routing.Table, route *routing.Route) string {
 	const own = "%s is the gateway's own address (%s), so %s"
 	if !route.Forwards() {
@@ -65,7 +65,7 @@ func isRestricted(route *routing.Route) bool {
 	return hasProjects || route.AllowedIPs.Value != nil || len(route.Filters.Value) > 0
 }
 
-// needsNoPassword reports whether the admin listener serves a path even if it has a password.
+// needsNoPassword reports whether the admin listener serves path without authentication even if a password is set.
 func needsNoPassword(path string) bool {
 	first, _, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	return slices.Contains([]string{"healthz", "readyz", "metrics"}, first)
@@ -109,12 +109,12 @@ func isSameHost(host, bound string) bool {
 	return bound == "localhost" && isLocalhost(host)
 }
 
-// interfaceAddrs is cached because it costs system calls, and every status report checks every route.
+// interfaceAddrs is cached because it makes system calls, and every status report checks every route.
 var interfaceAddrs = sync.OnceValues(net.InterfaceAddrs)
 
 // isOwnIP reports whether ip belongs to one of this machine's network interfaces.
 func isOwnIP(ip netip.Addr) bool {
-	addresses, _ := interfaceAddrs() // a sandbox may forbid the call, which only costs a warning
+	addresses, _ := interfaceAddrs() // a sandbox may forbid the call; at worst, a warning is missed
 	return slices.ContainsFunc(addresses, func(address net.Addr) bool {
 		network, ok := address.(*net.IPNet)
 		return ok && network.IP.Equal(ip.AsSlice())

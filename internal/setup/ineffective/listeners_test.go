@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// listenerCase is a setup and part of the only warning that it should cause. An empty want means no warning.
+// listenerCase is a configuration and a substring of the one warning it should produce. An empty want means no warning.
 type listenerCase struct {
 	addr     string // defaults to :8080
 	upstream string // defaults to api

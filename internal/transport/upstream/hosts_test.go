@@ -207,7 +207,7 @@ func TestDeletedHost_IsLookedUpAtMostOncePerSecond(t *testing.T) {
 func TestDNS_OutagesAndBriefAbsencesFailNoRequest(t *testing.T) {
 	type phase struct {
 		dns        dnsState
-		busy, idle time.Duration // how long requests arrive, and how long none do afterwards
+		busy, idle time.Duration // durations of the traffic and of the idle period after it
 	}
 	const brief, long = 5 * time.Second, 2 * time.Minute
 	for name, phases := range map[string][]phase{

@@ -28,7 +28,7 @@ func scriptRuns(t *testing.T, server *redistest.Server) (runs int) {
 	return runs
 }
 
-// Each run decodes a whole queue, so no fault may make a crowd's polls run one by one.
+// Each run decodes a whole queue, so a crowd's polls must never run one by one, whatever the fault.
 func TestBatch_RetriesRejectedPollsTogether(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
