@@ -25,6 +25,8 @@ const (
 	silent        // no response
 	hiddenFailure // SERVFAIL for the IPv4 query, then "no such host" for the IPv6 query
 	hiddenTimeout // like hiddenFailure, but the IPv4 query times out
+	hiddenRefusal // like hiddenFailure, but with REFUSED
+	fallback      // SERVFAIL for every other IPv4 query, and "no such host" for the retry, as from a second server
 )
 
 // dnsDelay is how long the name server takes. It's over lookupWait, so requests use what the pool already knows.
@@ -35,6 +37,7 @@ type nameServer struct {
 	*network
 	state   atomic.Int32
 	lookups atomic.Int32
+	queries atomic.Int32 // IPv4 queries in the fallback state
 }
 
 // simulateDNS replaces the default resolver, as an embedding app may.
@@ -82,8 +85,10 @@ func (n *nameServer) serve(client, server net.Conn) {
 	case question.Name.String() != "api.": // one of this machine's search domains
 	case question.Type != dnsmessage.TypeA:
 		time.Sleep(dnsDelay) // by default, the resolver reports only the last error
-	case state == hiddenFailure:
+	case state == hiddenFailure, state == fallback && n.queries.Add(1)%2 == 1:
 		m.RCode = dnsmessage.RCodeServerFailure
+	case state == hiddenRefusal:
+		m.RCode = dnsmessage.RCodeRefused
 	case state == hiddenTimeout:
 		_ = client.SetDeadline(time.Now())
 		return
@@ -204,6 +209,47 @@ func TestDeletedHost_IsLookedUpAtMostOncePerSecond(t *testing.T) {
 	})
 }
 
+func TestDNS_FailedFirstLookupIsRepeatedImmediately(t *testing.T) {
+	simulateDNS(t, "api", func(t *testing.T, n *nameServer) {
+		n.set(failing)
+		if served, err := n.request(false); err == nil {
+			t.Fatalf("first request during a DNS outage: got instance %s, want an error", served)
+		}
+
+		n.set(listed)
+		n.serveFor(time.Second, false)
+	})
+}
+
+// Go's resolver uses the UDP wire format only for a net.PacketConn.
+func TestQueryCounter_CountsResponsesOverUDP(t *testing.T) {
+	server, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close() //nolint:errcheck // nothing is buffered
+
+	go func() {
+		message := make([]byte, 512)
+		for {
+			size, client, err := server.ReadFrom(message)
+			if err != nil {
+				return
+			}
+			message[2], message[3] = 0x84, byte(dnsmessage.RCodeNameError) // an authoritative response
+			_, _ = server.WriteTo(message[:size], client)
+		}
+	}()
+
+	queries := queryCounter{dial: func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "udp", server.LocalAddr().String())
+	}}
+	_, err = (&net.Resolver{PreferGo: true, Dial: queries.open}).LookupHost(t.Context(), "api.test.")
+	if unanswered := queries.unanswered.Load(); !isNotFound(err) || unanswered != 0 {
+		t.Errorf("looking up a deleted name: got error %v and %d unanswered queries, want no such host and 0", err, unanswered)
+	}
+}
+
 func TestDNS_OutagesAndBriefAbsencesFailNoRequest(t *testing.T) {
 	type phase struct {
 		dns        dnsState
@@ -211,14 +257,16 @@ func TestDNS_OutagesAndBriefAbsencesFailNoRequest(t *testing.T) {
 	}
 	const brief, long = 5 * time.Second, 2 * time.Minute
 	for name, phases := range map[string][]phase{
-		"SERVFAIL":                         {{dns: failing, busy: long, idle: time.Hour}, {dns: failing, busy: brief}},
-		"no response":                      {{dns: silent, busy: long, idle: time.Hour}, {dns: silent, busy: brief}},
-		"SERVFAIL hidden by another query": {{dns: hiddenFailure, busy: long}},
-		"timeout hidden by another query":  {{dns: hiddenTimeout, busy: long}},
-		"absence after an idle hour":       {{dns: listed, idle: time.Hour}, {dns: deleted, busy: brief}},
-		"absences an idle hour apart":      {{dns: deleted, busy: brief}, {dns: listed, idle: time.Hour}, {dns: deleted, busy: brief}},
-		"absences around an outage":        {{dns: deleted, busy: brief}, {dns: failing, busy: long}, {dns: deleted, busy: brief}},
-		"absences around a hidden outage":  {{dns: deleted, busy: brief}, {dns: hiddenFailure, busy: long}, {dns: deleted, busy: brief}},
+		"SERVFAIL":                             {{dns: failing, busy: long, idle: time.Hour}, {dns: failing, busy: brief}},
+		"no response":                          {{dns: silent, busy: long, idle: time.Hour}, {dns: silent, busy: brief}},
+		"SERVFAIL hidden by another query":     {{dns: hiddenFailure, busy: long}},
+		"timeout hidden by another query":      {{dns: hiddenTimeout, busy: long}},
+		"REFUSED hidden by another query":      {{dns: hiddenRefusal, busy: long}},
+		"SERVFAIL hidden by a fallback server": {{dns: fallback, busy: long}},
+		"absence after an idle hour":           {{dns: listed, idle: time.Hour}, {dns: deleted, busy: brief}},
+		"absences an idle hour apart":          {{dns: deleted, busy: brief}, {dns: listed, idle: time.Hour}, {dns: deleted, busy: brief}},
+		"absences around an outage":            {{dns: deleted, busy: brief}, {dns: failing, busy: long}, {dns: deleted, busy: brief}},
+		"absences around a hidden outage":      {{dns: deleted, busy: brief}, {dns: hiddenFailure, busy: long}, {dns: deleted, busy: brief}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			simulateDNS(t, "api", func(_ *testing.T, n *nameServer) {

@@ -1,0 +1,84 @@
+package upstream
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/netip"
+	"sync/atomic"
+)
+
+// lookUp returns the addresses of a name. Its error satisfies isNotFound only if DNS answered every query.
+//
+// One lookup sends a query for each search domain and address family, and tries the next name server if one fails. Go
+// may report "no such host" from one query even though another failed, which would make an outage look like a deletion.
+// StrictErrors doesn't cover families, fallback servers or REFUSED, so lookUp counts the unanswered queries itself.
+// It can't see the queries of a system resolver, as on macOS and Windows, and trusts its result.
+func lookUp(ctx context.Context, name string) ([]netip.Addr, error) {
+	if literal, err := netip.ParseAddr(name); err == nil {
+		return []netip.Addr{literal}, nil // the resolver would drop an IPv6 zone
+	}
+
+	usual := net.DefaultResolver // an embedding app may have replaced it
+	queries := queryCounter{dial: usual.Dial}
+	if queries.dial == nil {
+		queries.dial = new(net.Dialer).DialContext
+	}
+
+	resolver := net.Resolver{PreferGo: usual.PreferGo, StrictErrors: usual.StrictErrors, Dial: queries.open}
+	addresses, err := resolver.LookupNetIP(ctx, "ip", name)
+	if isNotFound(err) && queries.unanswered.Load() > 0 {
+		return nil, &net.DNSError{Name: name, Err: "no such host, but a name server failed or didn't respond", IsTemporary: true}
+	}
+	return addresses, err
+}
+
+func isNotFound(err error) bool {
+	failure, ok := errors.AsType[*net.DNSError](err)
+	return ok && failure.IsNotFound
+}
+
+// queryCounter counts the unanswered queries of one lookup. Go's resolver opens a connection for each query.
+type queryCounter struct {
+	dial       func(ctx context.Context, network, address string) (net.Conn, error)
+	unanswered atomic.Int32
+}
+
+func (q *queryCounter) open(ctx context.Context, network, address string) (net.Conn, error) {
+	q.unanswered.Add(1)
+	conn, err := q.dial(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+
+	counted := &queryConn{Conn: conn, counter: q}
+	if packets, ok := conn.(net.PacketConn); ok { // the resolver chooses the wire format by this interface
+		return struct {
+			*queryConn
+			net.PacketConn
+		}{counted, packets}, nil
+	}
+	return counted, nil
+}
+
+// queryConn is the connection for one DNS query.
+type queryConn struct {
+	net.Conn
+	counter   *queryCounter
+	hasHeader bool // true once the response's header has been read
+}
+
+// Read checks the response code in the header (RFC 1035, section 4.1.1). Over TCP, the resolver reads the two-byte
+// length separately, so the first longer read starts with the header there too.
+func (c *queryConn) Read(b []byte) (int, error) {
+	const headerSize, noError, nameError = 12, 0, 3
+
+	n, err := c.Conn.Read(b)
+	if n >= headerSize && !c.hasHeader {
+		c.hasHeader = true
+		if code := b[3] & 0xf; code == noError || code == nameError {
+			c.counter.unanswered.Add(-1)
+		}
+	}
+	return n, err
+}
