@@ -40,22 +40,35 @@ func (f *finder) ownListener(table *routing.Table, route *routing.Route) string 
 	if !route.Forwards() {
 		return ""
 	}
-	path := pathAtUpstream(route)
+	path := pathAtUpstream(route, route.Prefix)
 
-	// A route may be an alias that sends its requests through the gateway again, to a route with a real upstream.
-	if at := reached(route, f.Addr); at != "" {
-		if next := table.Covering(path); next.Forwards() && reached(next, f.Addr) != "" {
-			return fmt.Sprintf(own, at, "GATEWAY_ADDR", "requests loop and are counted several times; use your API's address")
-		}
+	if at := reached(route, f.Addr); at != "" && f.loops(table, route) {
+		return fmt.Sprintf(own, at, "GATEWAY_ADDR", "requests loop and are counted several times; use your API's address")
 	}
 	if at := reached(route, f.RedirectAddr); at != "" {
 		return fmt.Sprintf(own, at, "GATEWAY_REDIRECT_ADDR", "clients are redirected in a loop; use your API's address")
 	}
 	if at := reached(route, f.AdminAddr); at != "" && f.AdminPasswordFile == "" && !isRestricted(route) && !needsNoPassword(path) {
 		return fmt.Sprintf(own, at, "GATEWAY_ADMIN_ADDR", "anyone the route allows can read the console and every project's audit events; "+
-			"use your API's address, or limit the route's auth to your own project's service-role keys")
+			"use your API's address, or limit the route's auth to service_role and list only your own project in its projects field")
 	}
 	return ""
+}
+
+// loops reports whether the route's requests keep returning to the public listener. Otherwise the route is an alias,
+// which sends its requests through the gateway again to a route with a real upstream.
+func (f *finder) loops(table *routing.Table, route *routing.Route) bool {
+	const maxPasses = 10 // the proxy stops a request after this many
+
+	path := route.Prefix
+	for range maxPasses {
+		if !route.Forwards() || reached(route, f.Addr) == "" {
+			return false
+		}
+		path = pathAtUpstream(route, path)
+		route = table.Covering(path)
+	}
+	return true
 }
 
 // isRestricted reports whether the route is limited to certain projects, addresses or filters. Roles, plans and
@@ -71,9 +84,9 @@ func needsNoPassword(path string) bool {
 	return slices.Contains([]string{"healthz", "readyz", "metrics"}, first)
 }
 
-// pathAtUpstream returns the route's own path as the upstream sees it.
-func pathAtUpstream(route *routing.Route) string {
-	_, path, _ := strings.Cut(route.Prefix, "/") // a pattern may begin with a method
+// pathAtUpstream returns a path on the route as the upstream sees it.
+func pathAtUpstream(route *routing.Route, path string) string {
+	_, path, _ = strings.Cut(path, "/") // a pattern may begin with a method
 	return route.Target.Path + "/" + strings.TrimPrefix(strings.TrimPrefix("/"+path, route.Stripped), "/")
 }
 
@@ -106,7 +119,7 @@ func isSameHost(host, bound string) bool {
 	case host == "localhost", isAny(host):
 		return isLocalhost(bound)
 	}
-	return bound == "localhost" && isLocalhost(host)
+	return bound == "localhost" && host == "127.0.0.1" // Go binds only the IPv4 address
 }
 
 // interfaceAddrs is cached because it makes system calls, and every status report checks every route.

@@ -61,6 +61,8 @@ func TestOwnListeners_WarnsAboutLoops(t *testing.T) {
 		{addr: "10.0.0.1:8080", upstream: "localhost:8080"},
 		{addr: "127.0.0.1:8080", upstream: "127.0.0.2:8080"},
 		{routes: "/v1: {upstream: 'http://localhost:8080/v2', strip_prefix: true}"}, // an alias for another route
+		{routes: "/v0: {upstream: 'http://localhost:8080/v1', strip_prefix: true}, /v1: {upstream: 'http://localhost:8080/v2', strip_prefix: true}"},
+		{addr: "localhost:8080", upstream: "[::1]:8080"},
 	} {
 		c.check(t)
 	}
