@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,14 +39,25 @@ func (p process) copyUsageAndLists(ctx context.Context, from, to *copySide) (err
 	defer func() { err = errors.Join(err, target.Close()) }()
 
 	sides := []history.UsageAndLists{history.UsageAndListsOf(source), history.UsageAndListsOf(target)}
+	lostTables := checkUsageTables(ctx, sides[0].Usage) // reported last, so that the copy saves whatever is left
 	if err := copyUsage(ctx, sides[0], sides[1], from.usageFile(), p.stderr); err != nil {
-		return fmt.Errorf("the copy is incomplete: the leases were copied, but not all usage; it's safe to run the command again: %w", err)
+		return cmp.Or(lostTables, fmt.Errorf("the copy is incomplete: the leases were copied, but not all usage; it's safe to run the command again: %w", err))
 	}
 	if err := copyJobs(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
 		return fmt.Errorf("the copy is incomplete: the leases were copied, but not all watched jobs; it's safe to run the command again: %w", err)
 	}
 	if err := copyKeys(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
 		return fmt.Errorf("the copy is incomplete: the leases were copied, but not the whole key list; it's safe to run the command again: %w", err)
+	}
+	return lostTables
+}
+
+// checkUsageTables returns an error if the source keeps usage in tables and has lost any of them.
+func checkUsageTables(ctx context.Context, source usage.Storage) error {
+	if tables, ok := source.(interface{ CheckTables(context.Context) error }); ok {
+		if err := tables.CheckTables(ctx); err != nil {
+			return fmt.Errorf("the copy is incomplete: the leases were copied, but usage may be missing: %w", err)
+		}
 	}
 	return nil
 }
@@ -90,21 +102,15 @@ func (s *copySide) usageFile() string {
 }
 
 // copyUsage copies daily and monthly usage. It prints a warning if the source is empty, and returns an error if the
-// source is unreadable or has lost a table. sourceFile is the path returned by the source's usageFile method.
+// source is unreadable. sourceFile is the path returned by the source's usageFile method.
 func copyUsage(ctx context.Context, from, to history.UsageAndLists, sourceFile string, progress io.Writer) error {
-	if source, hasTables := from.Usage.(interface{ CheckTables(context.Context) error }); hasTables {
-		if err := source.CheckTables(ctx); err != nil {
-			return fmt.Errorf("%w: %w", usage.ErrUnreadable, err)
-		}
-	}
-
 	caveats, err := usage.Copy(ctx, from.UsageLocation(), to.UsageLocation())
 	switch {
 	case errors.Is(err, usage.ErrNoUsage) && sourceFile != "":
 		fmt.Fprintf(progress, "warning: no usage was copied because %s is missing or empty; a backup needs that file too. "+
 			"If the gateways use GATEWAY_AUDIT_HISTORY, set it for this command\n", sourceFile)
 	case errors.Is(err, usage.ErrNoUsage), errors.Is(err, usage.ErrUnreadable) && errors.Is(err, storeerr.ErrNoTables):
-		fmt.Fprintln(progress, "warning: no usage was copied because the source has none; "+
+		fmt.Fprintln(progress, "warning: no usage was copied because the source has none or lacks a table; "+
 			"if the gateways keep usage on another server, see docs/usage.md#moving-usage")
 	case err != nil:
 		return err
