@@ -57,8 +57,8 @@ func TestBatch_RetriesRejectedPollsTogether(t *testing.T) {
 			do(t, server, "config resetstat")
 			s.run(batch)
 
-			for i := 0; i < len(batch); i += 2 {
-				held, free, position := batch[i], batch[i+1], i/2+1
+			for i := 1; i < len(batch); i += 2 {
+				held, free, position := batch[i-1], batch[i], i/2+1
 				if !errors.Is(held.Err, test.wantHeld) || !errors.Is(free.Err, test.wantFree) {
 					t.Fatalf("polls for the held and the free lock: got errors %v and %v, want %v and %v", held.Err, free.Err, test.wantHeld, test.wantFree)
 				}
