@@ -73,6 +73,27 @@ func TestBatch_RetriesRejectedPollsTogether(t *testing.T) {
 	}
 }
 
+func TestBatch_RetriesRejectedAcquiresForManySlotsTogether(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s, project := openAt(t, Config{URL: server.URL(), Recovery: NoRecovery}, timeout, t.Output()), uuid.New()
+	s.run([]*store.Call{firstPoll(project, "other", 0)}) // loads the script
+
+	batch := make([]*store.Call, maxGroupSize)
+	for i := range batch {
+		batch[i] = firstPoll(project, "a", i+1)
+		batch[i].Command.Slots = maxCheapSlots + 1
+		batch[i].Command.Poll = lockcore.Poll{}
+	}
+	do(t, server, "config set maxmemory 1")
+	do(t, server, "config resetstat")
+	s.run(batch)
+
+	if runs := scriptRuns(t, server); runs != 1 || !errors.Is(batch[0].Err, store.ErrFull) {
+		t.Errorf("%d acquires on a full server: got %d script runs and error %v, want 1 run and ErrFull", len(batch), runs, batch[0].Err)
+	}
+}
+
 func TestBatch_FullServerFailsOnlyAcquiresThatCouldGetASlot(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
