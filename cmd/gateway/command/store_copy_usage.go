@@ -39,7 +39,7 @@ func (p process) copyUsageAndLists(ctx context.Context, from, to *copySide) (err
 	defer func() { err = errors.Join(err, target.Close()) }()
 
 	sides := []history.UsageAndLists{history.UsageAndListsOf(source), history.UsageAndListsOf(target)}
-	lostTables := checkUsageTables(ctx, sides[0].Usage) // reported last, so that the copy saves whatever is left
+	lostTables := checkUsageTables(ctx, sides[0].Usage) // reported last so that whatever remains is still copied
 	if err := copyUsage(ctx, sides[0], sides[1], from.usageFile(), p.stderr); err != nil {
 		return cmp.Or(lostTables, fmt.Errorf("the copy is incomplete: the leases were copied, but not all usage; it's safe to run the command again: %w", err))
 	}

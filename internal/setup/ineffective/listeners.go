@@ -55,10 +55,10 @@ func (f *finder) ownListener(table *routing.Table, route *routing.Route) string 
 	return ""
 }
 
-// loops reports whether the route's requests keep returning to the public listener. Otherwise the route is an alias,
-// which sends its requests through the gateway again to a route with a real upstream.
+// loops reports whether the route's requests keep returning to the public listener. If not, the route is an alias
+// that sends its requests back through the gateway to a route with a real upstream.
 func (f *finder) loops(table *routing.Table, route *routing.Route) bool {
-	const maxPasses = 10 // the proxy stops a request after this many
+	const maxPasses = 10 // the proxy stops a request after this many passes
 
 	path := route.Prefix
 	for range maxPasses {
@@ -84,7 +84,7 @@ func needsNoPassword(path string) bool {
 	return slices.Contains([]string{"healthz", "readyz", "metrics"}, first)
 }
 
-// pathAtUpstream returns a path on the route as the upstream sees it.
+// pathAtUpstream returns the path that the upstream sees when the route forwards a request for path.
 func pathAtUpstream(route *routing.Route, path string) string {
 	_, path, _ = strings.Cut(path, "/") // a pattern may begin with a method
 	return route.Target.Path + "/" + strings.TrimPrefix(strings.TrimPrefix("/"+path, route.Stripped), "/")

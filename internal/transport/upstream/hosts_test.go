@@ -26,7 +26,7 @@ const (
 	hiddenFailure // SERVFAIL for the IPv4 query, then "no such host" for the IPv6 query
 	hiddenTimeout // like hiddenFailure, but the IPv4 query times out
 	hiddenRefusal // like hiddenFailure, but with REFUSED
-	fallback      // SERVFAIL for every other IPv4 query, and "no such host" for the retry, as from a second server
+	fallback      // SERVFAIL for every other IPv4 query, and "no such host" for the retry, as if from a second server
 )
 
 // dnsDelay is how long the name server takes. It's over lookupWait, so requests use what the pool already knows.
@@ -246,7 +246,7 @@ func TestQueryCounter_CountsResponsesOverUDP(t *testing.T) {
 	}}
 	_, err = (&net.Resolver{PreferGo: true, Dial: queries.open}).LookupHost(t.Context(), "api.test.")
 	if unanswered := queries.unanswered.Load(); !isNotFound(err) || unanswered != 0 {
-		t.Errorf("looking up a deleted name: got error %v and %d unanswered queries, want no such host and 0", err, unanswered)
+		t.Errorf("looking up a deleted name: got error %v and %d unanswered queries, want \"no such host\" and 0", err, unanswered)
 	}
 }
 

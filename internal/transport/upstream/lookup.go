@@ -13,7 +13,7 @@ import (
 // One lookup sends a query for each search domain and address family, and tries the next name server if one fails. Go
 // may report "no such host" from one query even though another failed, which would make an outage look like a deletion.
 // StrictErrors doesn't cover families, fallback servers or REFUSED, so lookUp counts the unanswered queries itself.
-// It can't see the queries of a system resolver, as on macOS and Windows, and trusts its result.
+// With a system resolver, as on macOS and Windows, lookUp can't see the queries, so it trusts the result.
 func lookUp(ctx context.Context, name string) ([]netip.Addr, error) {
 	if literal, err := netip.ParseAddr(name); err == nil {
 		return []netip.Addr{literal}, nil // the resolver would drop an IPv6 zone
@@ -52,7 +52,7 @@ func (q *queryCounter) open(ctx context.Context, network, address string) (net.C
 	}
 
 	counted := &queryConn{Conn: conn, counter: q}
-	if packets, ok := conn.(net.PacketConn); ok { // the resolver chooses the wire format by this interface
+	if packets, ok := conn.(net.PacketConn); ok { // the resolver checks for this interface to choose the wire format
 		return struct {
 			*queryConn
 			net.PacketConn
@@ -69,7 +69,7 @@ type queryConn struct {
 }
 
 // Read checks the response code in the header (RFC 1035, section 4.1.1). Over TCP, the resolver reads the two-byte
-// length separately, so the first longer read starts with the header there too.
+// length prefix separately, so with either protocol, the first read long enough to hold a header starts with it.
 func (c *queryConn) Read(b []byte) (int, error) {
 	const headerSize, noError, nameError = 12, 0, 3
 
