@@ -26,6 +26,7 @@ const (
 	hiddenFailure // SERVFAIL for the IPv4 query, then "no such host" for the IPv6 query
 	hiddenTimeout // like hiddenFailure, but the IPv4 query times out
 	hiddenRefusal // like hiddenFailure, but with REFUSED
+	referral      // like hiddenFailure, but with an empty response from a server that neither has the zone nor recurses
 	fallback      // SERVFAIL for every other IPv4 query, and "no such host" for the retry, as if from a second server
 )
 
@@ -87,6 +88,8 @@ func (n *nameServer) serve(client, server net.Conn) {
 		time.Sleep(dnsDelay) // by default, the resolver reports only the last error
 	case state == hiddenFailure, state == fallback && n.queries.Add(1)%2 == 1:
 		m.RCode = dnsmessage.RCodeServerFailure
+	case state == referral:
+		m.RCode, m.Authoritative, m.Additionals = dnsmessage.RCodeSuccess, false, nil
 	case state == hiddenRefusal:
 		m.RCode = dnsmessage.RCodeRefused
 	case state == hiddenTimeout:
@@ -263,6 +266,7 @@ func TestDNS_OutagesAndBriefAbsencesFailNoRequest(t *testing.T) {
 		"timeout hidden by another query":      {{dns: hiddenTimeout, busy: long}},
 		"REFUSED hidden by another query":      {{dns: hiddenRefusal, busy: long}},
 		"SERVFAIL hidden by a fallback server": {{dns: fallback, busy: long}},
+		"referral hidden by another query":     {{dns: referral, busy: long}},
 		"absence after an idle hour":           {{dns: listed, idle: time.Hour}, {dns: deleted, busy: brief}},
 		"absences an idle hour apart":          {{dns: deleted, busy: brief}, {dns: listed, idle: time.Hour}, {dns: deleted, busy: brief}},
 		"absences around an outage":            {{dns: deleted, busy: brief}, {dns: failing, busy: long}, {dns: deleted, busy: brief}},

@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -19,7 +20,7 @@ func lookUp(ctx context.Context, name string) ([]netip.Addr, error) {
 		return []netip.Addr{literal}, nil // the resolver would drop an IPv6 zone
 	}
 
-	usual := net.DefaultResolver // an embedding app may have replaced it
+	usual := cmp.Or(net.DefaultResolver, new(net.Resolver)) // an embedding app may have replaced it
 	queries := queryCounter{dial: usual.Dial}
 	if queries.dial == nil {
 		queries.dial = new(net.Dialer).DialContext
@@ -71,12 +72,17 @@ type queryConn struct {
 // Read checks the response code in the header (RFC 1035, section 4.1.1). Over TCP, the resolver reads the two-byte
 // length prefix separately, so with either protocol, the first read long enough to hold a header starts with it.
 func (c *queryConn) Read(b []byte) (int, error) {
-	const headerSize, noError, nameError = 12, 0, 3
+	const (
+		headerSize               = 12
+		noError, nameError       = 0, 3       // response codes
+		authoritative, recursive = 0x04, 0x80 // the AA and RA flags
+	)
 
 	n, err := c.Conn.Read(b)
 	if n >= headerSize && !c.hasHeader {
 		c.hasHeader = true
-		if code := b[3] & 0xf; code == noError || code == nameError {
+		isReferral := b[2]&authoritative == 0 && b[3]&recursive == 0
+		if code := b[3] & 0xf; code == nameError || (code == noError && !isReferral) {
 			c.counter.unanswered.Add(-1)
 		}
 	}
