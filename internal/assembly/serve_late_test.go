@@ -60,7 +60,13 @@ func wantLateRequestDrained(t *testing.T, api string, shutdownTimeout time.Durat
 	must(t, err)
 	t.Cleanup(func() { must(t, conn.Close()) })
 	fmt.Fprint(conn, "GET / HTTP/1.1\r\nHost: x\r\n")
-	testkit.Eventually(t, "the gateway serves", func() bool { return log.Count("msg=serving") > 0 })
+
+	// Connections are accepted in order, so a response on a later one shows that shutdown will find this one open.
+	probe, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+public.Addr().String()+"/locks", nil)
+	must(t, err)
+	response, err := http.DefaultClient.Do(probe)
+	must(t, err)
+	must(t, response.Body.Close())
 
 	stop()
 	testkit.Eventually(t, "shutdown begins", func() bool { return log.Count("finishing requests in flight") > 0 })
