@@ -226,7 +226,7 @@ func TestDNS_FailedFirstLookupIsRepeatedImmediately(t *testing.T) {
 
 // Go's resolver uses the UDP wire format only for a net.PacketConn.
 func TestQueryCounter_CountsResponsesOverUDP(t *testing.T) {
-	server, err := net.ListenPacket("udp", "127.0.0.1:0")
+	server, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
