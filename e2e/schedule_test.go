@@ -82,7 +82,14 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 		}
 		switch {
 		case round.sigterm:
-			workers[startedRun(t, log, n)].Signal(syscall.SIGTERM)
+			run := startedRun(t, log, n)
+			workers[run].Signal(syscall.SIGTERM)
+			if isGatewayRun := strings.HasSuffix(run, "/0"); isGatewayRun {
+				if err := workers[run].Wait(); fmt.Sprint(err) != "exit status 143" {
+					t.Errorf("interrupting gateway run in round %d: got %v, want exit status 143", n, err)
+				}
+				delete(workers, run)
+			}
 		case round.restart:
 			g.Kill()
 			time.Sleep(3 * time.Second) // the job ends meanwhile
