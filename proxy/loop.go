@@ -14,12 +14,13 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/middleware"
 )
 
 // An upstream can lead back to the gateway, which would then count and bill one request again and again. Each pass
-// therefore adds a mark to the request, and a request with maxPasses marks is refused.
+// therefore adds a mark to the request, and a request with routing.MaxPasses marks is refused.
 //
 // The refusal travels back through the passes as a 400 with headerLoop, and none of them charges credits. Only the first
 // pass turns it into a 502, which is logged and raises alarms. That pass got a request without marks, so no client can
@@ -32,8 +33,6 @@ import (
 const (
 	headerVia  = "X-Volcano-Via"  // request header with one MARK-NONCE value per pass
 	headerLoop = "X-Volcano-Loop" // response header that identifies errLoop
-
-	maxPasses = 10 // leaves room for chained gateways, and for APIs that call back and copy all headers
 )
 
 var (
@@ -72,7 +71,7 @@ func (p *Proxy) checkPasses(header *fasthttp.RequestHeader) error {
 	for _, marks := range header.PeekAll(headerVia) {
 		passes += bytes.Count(marks, p.mark)
 	}
-	if passes >= maxPasses {
+	if passes >= routing.MaxPasses {
 		return errLoop
 	}
 	return nil

@@ -58,10 +58,8 @@ func (f *finder) ownListener(table *routing.Table, route *routing.Route) string 
 // loops reports whether the route's requests keep returning to the public listener. If not, the route is an alias
 // that sends its requests back through the gateway to a route with a real upstream.
 func (f *finder) loops(table *routing.Table, route *routing.Route) bool {
-	const maxPasses = 10 // the proxy stops a request after this many passes
-
 	path := route.Prefix
-	for range maxPasses {
+	for range routing.MaxPasses {
 		if !route.Forwards() || reached(route, f.Addr) == "" {
 			return false
 		}
