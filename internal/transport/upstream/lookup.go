@@ -62,6 +62,18 @@ func (q *queryCounter) open(ctx context.Context, network, address string) (net.C
 	return counted, nil
 }
 
+// Parts of a DNS message's header (RFC 1035, section 4.1.1).
+const (
+	headerSize = 12
+
+	flagAuthoritative = 0x04 // AA, in the third byte
+	flagRecursion     = 0x80 // RA, in the fourth byte
+	codeMask          = 0x0f // the response code, in the fourth byte
+
+	codeNoError   = 0
+	codeNameError = 3
+)
+
 // queryConn is the connection for one DNS query.
 type queryConn struct {
 	net.Conn
@@ -69,20 +81,14 @@ type queryConn struct {
 	hasHeader bool // true once the response's header has been read
 }
 
-// Read checks the response code in the header (RFC 1035, section 4.1.1). Over TCP, the resolver reads the two-byte
-// length prefix separately, so with either protocol, the first read long enough to hold a header starts with it.
+// Read checks the response code in the header. Over TCP, the resolver reads the two-byte length prefix separately, so
+// with either protocol, the first read long enough to hold a header starts with it.
 func (c *queryConn) Read(b []byte) (int, error) {
-	const (
-		headerSize               = 12
-		noError, nameError       = 0, 3       // response codes
-		authoritative, recursive = 0x04, 0x80 // the AA and RA flags
-	)
-
 	n, err := c.Conn.Read(b)
 	if n >= headerSize && !c.hasHeader {
 		c.hasHeader = true
-		isReferral := b[2]&authoritative == 0 && b[3]&recursive == 0
-		if code := b[3] & 0xf; code == nameError || (code == noError && !isReferral) {
+		isReferral := b[2]&flagAuthoritative == 0 && b[3]&flagRecursion == 0
+		if code := b[3] & codeMask; code == codeNameError || (code == codeNoError && !isReferral) {
 			c.counter.unanswered.Add(-1)
 		}
 	}
