@@ -1,0 +1,34 @@
+package pgstore
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// This test replaces the default resolver, so it can't run in parallel.
+func TestTimeout_NamesDNSIfItIsSilent(t *testing.T) {
+	original := net.DefaultResolver
+	t.Cleanup(func() { net.DefaultResolver = original })
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		<-t.Context().Done()
+		return nil, net.ErrClosed
+	}}
+
+	g := startWith(t, Config{URL: "postgres://gateway@db.test/locks"}, 100*time.Millisecond)
+	var err error
+	namesOnlyDNS := func() bool {
+		_, err = g.decide(uuid.New(), acquire("key", me))
+		return strings.Contains(fmt.Sprint(err), "DNS lookup") && !strings.Contains(fmt.Sprint(err), "locked table")
+	}
+	if !testkit.Await(true, namesOnlyDNS) { // on a busy machine, a call can time out before the lookup starts
+		t.Errorf("acquire while DNS is silent: got error %v, want one that blames DNS", err)
+	}
+}
