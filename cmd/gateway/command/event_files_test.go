@@ -34,6 +34,12 @@ func TestEventFiles_WarnAboutUnreadableEvents(t *testing.T) {
 	}
 }
 
+func TestEventFiles_WarnAboutNULBytes(t *testing.T) {
+	s := newTrafficFixture(t)
+	s.writeEditedLog(t, ".1", func(log string) string { return log + strings.Repeat("\x00", 500) })
+	s.check(t, "traffic FILE.1", true, s.file+".1 contains NUL bytes, so events may be missing")
+}
+
 func TestEventFiles_WarnThatDuplicateEventsAreCounted(t *testing.T) {
 	s := newTrafficFixture(t)
 	s.writeEditedLog(t, ".1", replacing(`{"request_id"`, `{"level":"info","request_id"`))
