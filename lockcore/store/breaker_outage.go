@@ -1,13 +1,10 @@
 package store
 
 import (
-	"context"
 	"errors"
 	"net"
-	"os"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -66,9 +63,11 @@ var numbers = regexp.MustCompile(`\d+`)
 // withoutNumbers returns err's text without the ports and durations that differ between attempts.
 func withoutNumbers(err error) string { return numbers.ReplaceAllString(err.Error(), "") }
 
+// timeoutEnding matches the timeouts of contexts, sockets, go-redis's pool and batches, unless advice follows them.
+var timeoutEnding = regexp.MustCompile(`(deadline exceeded|i/o timeout|pool timeout|timed out( in the queue)?)$`)
+
 // isBareTimeout reports whether err is a timeout that has no advice and doesn't point to DNS. Any earlier cause says more.
 func isBareTimeout(err error) bool {
 	_, isLookup := errors.AsType[*net.DNSError](err)
-	endsWith := func(timeout error) bool { return strings.HasSuffix(err.Error(), timeout.Error()) }
-	return !isLookup && (endsWith(context.DeadlineExceeded) || endsWith(os.ErrDeadlineExceeded))
+	return !isLookup && timeoutEnding.MatchString(err.Error())
 }
