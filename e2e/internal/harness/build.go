@@ -51,8 +51,11 @@ func PreviousBinary(t testing.TB) string {
 	return path
 }
 
-var previousBinary = sync.OnceValues(func() (string, error) {
-	path := RepoPath(".tools/bin/gateway-" + previousRelease)
+var previousBinary = sync.OnceValues(func() (string, error) { return BinaryAt(previousRelease) })
+
+// BinaryAt returns the path of a release build of the given commit, and builds it if necessary.
+func BinaryAt(commit string) (string, error) {
+	path := RepoPath(".tools/bin/gateway-" + commit)
 
 	// Several suites need the binary concurrently. The lock ensures that only one of them builds it.
 	lock, err := os.Open(RepoPath("e2e"))
@@ -67,8 +70,8 @@ var previousBinary = sync.OnceValues(func() (string, error) {
 	if _, err := os.Stat(path); err == nil {
 		return path, nil
 	}
-	return path, buildCommit(previousRelease, path)
-})
+	return path, buildCommit(commit, path)
+}
 
 // buildCommit makes a release build of the gateway at the given commit.
 func buildCommit(commit, path string) error {

@@ -1,0 +1,150 @@
+// Package record runs a released gateway on each store and saves its data as fixtures for internal/testkit/released.
+// Run it with make record-release. It's written as a test because the harness needs one.
+package record
+
+import (
+	"flag"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+var revision = flag.String("commit", "", "record the fixtures of this commit")
+
+func TestRecord(t *testing.T) {
+	if *revision == "" {
+		t.Skip("only make record-release records fixtures")
+	}
+	commit := strings.TrimSpace(run(t, "git", "rev-parse", "--verify", "--short=8", *revision+"^{commit}"))
+	must(t, checkUnrecorded(commit))
+
+	t.Logf("building commit %s", commit)
+	program, err := harness.BinaryAt(commit)
+	must(t, err)
+	stores := []store{localStore(t), redisStore(t), postgresStore(t)}
+
+	t.Log("recording takes three minutes, and waits for the next hour if this one is about to end")
+	testkit.AvoidEndOf(time.Hour, 4*time.Minute) // the checks expect all usage to be in one hour
+	recorded := make([]files, len(stores))
+	group := harness.Together(t)
+	for i, s := range stores {
+		group.Run(s.name, func(t *testing.T) { recorded[i] = record(t, program, s) })
+	}
+	group.Wait()
+	if t.Failed() {
+		return // a partial set of fixtures would block the next attempt
+	}
+
+	for i, s := range stores {
+		recorded[i].write(t, s.name, commit)
+	}
+	t.Logf("add %q to internal/testkit/released/list.go, then run: go test ./lockcore/store/... -run Released", commit)
+}
+
+// recording is one run of the scenario on one store.
+type recording struct {
+	t     *testing.T
+	g     *harness.Gateway
+	fleet *fixture.RegistryFleet
+
+	leases   []*lease     // the content of COMMIT.json
+	records  object       // the content of COMMIT.records.json
+	registry object       // the content of COMMIT.registry.json
+	keys     []*issuedKey // the keys in the registry
+	files    files
+}
+
+// record runs the scenario and returns the store's fixtures.
+func record(t *testing.T, program string, s store) files {
+	r := start(t, program, s)
+
+	leakedKey := r.fillRegistry()
+	r.listRegistry()
+	r.holdLocks()
+	r.runJobs()
+	r.leakSecrets(leakedKey)
+	r.leaveQueue()
+	r.hitLimits()
+	r.billStreams()
+	r.forwardInLoop()
+	r.stallDownload() // takes long enough for the gateway to write all usage so far
+
+	if s.markUsage != nil {
+		s.markUsage(r)
+	}
+	r.addLateUsage()
+	r.queueWaiters()
+	r.acquireLast()
+
+	// The gateway writes its row every 30 seconds, and the waiters give up after 55.
+	time.Sleep(35 * time.Second)
+	r.listRecords()
+	r.g.Kill()
+	r.files[".audit.jsonl"] = r.g.Stdout.String()
+	s.save(r)
+
+	// A gateway counts as crashed after 70 seconds without a heartbeat.
+	time.Sleep(75 * time.Second)
+	r.runGateway()
+	r.listGaps()
+	r.tryKeys()
+
+	r.files[".json"] = asJSON(t, r.leases)
+	r.files[".records.json"] = asJSON(t, r.records)
+	return r.files
+}
+
+func start(t *testing.T, program string, s store) *recording {
+	r := &recording{t: t, records: object{"policy": harness.ReadFile(t, "testdata/policy.yaml")}, files: files{}}
+
+	fleet, settings := fixture.NewEmptyFleet(t, s.url, s.registryURL)
+	settings["GATEWAY_POLICY_FILE"] = "policy.yaml" // relative, because the recorded warnings include this path
+	settings["GATEWAY_UPSTREAM"] = startAPI(t)
+	settings["GATEWAY_AUDIT_FORWARDED"] = "all"
+	settings["GATEWAY_AUDIT_STRICT"] = "true"
+
+	r.g = harness.New(t, settings)
+	r.g.Program = program
+	r.fleet = fleet
+	r.fleet.Gateways[0] = r.g
+	r.runGateway()
+	return r
+}
+
+func (r *recording) runGateway() {
+	r.g.Run(func(cmd *exec.Cmd) { cmd.Dir = "testdata" })
+	r.g.UntilAdmin(r.t, "/readyz", "")
+}
+
+// worker returns a client with a service-role key for project.
+func (r *recording) worker(project uuid.UUID) *harness.Client {
+	return r.g.ClientWith(r.t, fixture.KeyOf(r.t, r.g, project, "worker"))
+}
+
+// run runs a program and returns its standard output.
+func run(t *testing.T, program string, args ...string) string {
+	t.Helper()
+	var stderr strings.Builder
+	cmd := exec.CommandContext(t.Context(), program, args...) //nolint:gosec // our own arguments
+	cmd.Stderr = &stderr
+
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", cmd, err, &stderr)
+	}
+	return string(out)
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
