@@ -17,7 +17,7 @@ func TestStatus_EveryGatewayShowsAConflict(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	finder, other := fixture.CauseConflict(t, harness.Start)
+	finder, other := fixture.CauseConflict(t, harness.Start, harness.Start)
 	want := fmt.Sprintf("Conflicts were found by %s-%d.", host, finder.Process.PID)
 
 	for _, pair := range [][2]*harness.Gateway{{other, finder}, {finder, other}} {

@@ -16,7 +16,7 @@ import (
 )
 
 // previousRelease is the commit of the previous release, which must be able to share a store with this version.
-const previousRelease = "10d34ef4"
+const previousRelease = "bf17952d"
 
 var binary string // set by Suite.Run
 
