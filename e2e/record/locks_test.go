@@ -114,7 +114,7 @@ func (r *recording) leakSecrets(key string) {
 func (r *recording) joinQueue(project uuid.UUID, key string, position int) uuid.UUID {
 	c := r.worker(project)
 	token := uuid.New()
-	go func() { _, _ = c.Send(harness.Acquire(key, token, 60).With("Prefer", "wait=55")) }() // ends with a release or the kill
+	go func() { _, _ = c.Send(harness.Acquire(key, token, 60).With("Prefer", "wait=55")) }() // ends on a release or when the gateway is killed
 
 	time.Sleep(time.Second) // polling right away would fill the audit log with reads
 	c.UntilWaiting(key, position)

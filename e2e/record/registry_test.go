@@ -84,7 +84,7 @@ func (r *recording) listRegistry() {
 	r.records["receipts"] = object{"last": len(changes)}
 }
 
-// tryKeys checks that the release treats each key as its recorded state says.
+// tryKeys checks that the release treats each key according to its recorded state.
 func (r *recording) tryKeys() {
 	statuses := map[string]int{
 		"works":   http.StatusOK,

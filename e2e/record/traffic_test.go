@@ -73,7 +73,7 @@ func (r *recording) hitLimits() {
 	r.send(r.worker(shop), harness.Get("/export"), http.StatusGatewayTimeout)
 }
 
-// useUp sends a request as often as its limit still allows, and then once more.
+// useUp sends a request as many times as its limit still allows, and then once more.
 func (r *recording) useUp(c *harness.Client, request harness.Request, left int) {
 	r.t.Helper()
 	for range left {
@@ -82,7 +82,8 @@ func (r *recording) useUp(c *harness.Client, request harness.Request, left int) 
 	r.send(c, request, http.StatusTooManyRequests)
 }
 
-// billStreams covers reported and estimated costs. The last stream still holds a permit and a reservation at the kill.
+// billStreams covers reported and estimated costs. The last stream still holds a permit and a reservation when the
+// gateway is killed.
 func (r *recording) billStreams() {
 	for _, path := range []string{"/answer", "/answer/plain", "/answer/stream", "/chat/lowered"} {
 		r.send(r.worker(assistant), harness.Get(path), http.StatusOK)

@@ -13,9 +13,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// TestPreviousRelease_SharesTheLimitOnPasses covers what 0.20.0 added: a forwarding loop stops after ten passes in
+// TestPreviousRelease_SharesThePassLimit covers what 0.20.0 added: a forwarding loop stops after ten passes in
 // total, so each release has to count the other's marks.
-func TestPreviousRelease_SharesTheLimitOnPasses(t *testing.T) {
+func TestPreviousRelease_SharesThePassLimit(t *testing.T) {
 	t.Parallel()
 	address := redistest.FreeAddr(t)
 	secret := harness.NewSecret()

@@ -48,7 +48,7 @@ func startFuzzGateway(f *testing.F, environ map[string]string) rawClient {
 	return rawClient{address: strings.TrimPrefix(gatewaytest.StartWith(f, config, environ).URL, "http://")}
 }
 
-// withKey returns a client that sends a service-role key of the project.
+// withKey returns a client that sends a service-role key for the project.
 func (c rawClient) withKey(t testing.TB, project uuid.UUID, permission string) rawClient {
 	key, err := auth.Mint([]byte(secret), auth.Grant{
 		Kind: auth.ServiceRole, Project: project, KeyID: "fuzz", Permissions: []string{permission}, IssuedAt: time.Now(),

@@ -23,7 +23,7 @@ var lockHeaderCases = []struct {
 	request, others string
 	header, example string
 	syntax          string // pattern that every accepted value must match
-	provesOwnership bool   // true if no value but the example may change a lock
+	provesOwnership bool   // true if only the example value may change a lock
 }{
 	{request: "POST /locks/free/lease", header: "X-Volcano-Lock-Token", example: holderToken, syntax: uuidPattern},
 	{request: "PATCH /locks/held/lease", header: "X-Volcano-Lock-Token", example: holderToken, syntax: uuidPattern, provesOwnership: true},

@@ -75,7 +75,7 @@ func TestGuard_CorrectsItsHeadersAfterTheHandler(t *testing.T) {
 				lists:     len(values("RateLimit")),
 			}
 			if got != row.want {
-				t.Errorf("got the headers %+v, want %+v", got, row.want)
+				t.Errorf("got headers %+v, want %+v", got, row.want)
 			}
 		})
 	}

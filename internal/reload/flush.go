@@ -11,7 +11,7 @@ import (
 // a revocation that is already in effect.
 type flusher struct {
 	running  sync.Mutex  // held during a flush
-	isQueued atomic.Bool // a flush has yet to begin, so it will cover the latest version
+	isQueued atomic.Bool // true if a flush is waiting to start; it will cover the latest version
 }
 
 // start flushes the files in the background, so that a slow disk delays neither startup nor the next reload.

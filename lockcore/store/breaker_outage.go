@@ -66,7 +66,8 @@ func withoutNumbers(err error) string { return numbers.ReplaceAllString(err.Erro
 // timeoutEnding matches the timeouts of contexts, sockets, go-redis's pool and batches, unless advice follows them.
 var timeoutEnding = regexp.MustCompile(`(deadline exceeded|i/o timeout|pool timeout|timed out( in the queue)?)$`)
 
-// isBareTimeout reports whether err is a timeout that has no advice and doesn't point to DNS. Any earlier cause says more.
+// isBareTimeout reports whether err is a timeout that has no advice and doesn't point to DNS. Any earlier cause is
+// more informative.
 func isBareTimeout(err error) bool {
 	_, isLookup := errors.AsType[*net.DNSError](err)
 	return !isLookup && timeoutEnding.MatchString(err.Error())
