@@ -12,7 +12,7 @@ import (
 type outage struct {
 	cause  error
 	noted  time.Time     // when cause was set
-	logged []string      // the causes logged so far, without their numbers
+	logged []string      // the kinds of causes logged so far
 	over   chan struct{} // closed when the part recovers
 }
 
@@ -34,7 +34,7 @@ func (c *circuit) set(err error) {
 		return
 	}
 
-	first := &outage{cause: err, noted: time.Now(), logged: []string{withoutNumbers(err)}, over: make(chan struct{})}
+	first := &outage{cause: err, noted: time.Now(), logged: []string{kindOf(err)}, over: make(chan struct{})}
 	if c.outage.CompareAndSwap(nil, first) {
 		c.log.Error(c.messages.down, "error", err)
 	}
@@ -48,7 +48,7 @@ func (c *circuit) updateCause(o *outage, err error) {
 	}
 
 	next := &outage{cause: err, noted: time.Now(), logged: o.logged, over: o.over}
-	kind := withoutNumbers(err)
+	kind := kindOf(err)
 	isNew := len(o.logged) < maxLoggedCauses && !slices.Contains(o.logged, kind)
 	if isNew {
 		next.logged = append(slices.Clone(o.logged), kind)
@@ -58,13 +58,17 @@ func (c *circuit) updateCause(o *outage, err error) {
 	}
 }
 
-var numbers = regexp.MustCompile(`\d+`)
+// timeoutText matches the timeout errors of contexts, sockets, go-redis's pool and batches.
+const timeoutText = `(deadline exceeded|i/o timeout|pool timeout|timed out( in the queue)?)`
 
-// withoutNumbers returns err's text without the ports and durations that differ between attempts.
-func withoutNumbers(err error) string { return numbers.ReplaceAllString(err.Error(), "") }
+var (
+	timeoutEnding = regexp.MustCompile(timeoutText + `$`)
+	varyingText   = regexp.MustCompile(`^.*` + timeoutText + `;|\d+`)
+)
 
-// timeoutEnding matches the timeouts of contexts, sockets, go-redis's pool and batches, unless advice follows them.
-var timeoutEnding = regexp.MustCompile(`(deadline exceeded|i/o timeout|pool timeout|timed out( in the queue)?)$`)
+// kindOf returns err's text without the parts that differ between attempts: ports, durations, and the timeout that
+// precedes any advice.
+func kindOf(err error) string { return varyingText.ReplaceAllString(err.Error(), "") }
 
 // isBareTimeout reports whether err is a timeout that has no advice and doesn't point to DNS. Any earlier cause is
 // more informative.
