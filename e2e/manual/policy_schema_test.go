@@ -57,7 +57,8 @@ var embeddedYAML = []*regexp.Regexp{
 func TestPolicySchema_AcceptsPoliciesInManualAndExamples(t *testing.T) {
 	t.Parallel()
 	check := printedSchema(t)
-	paths, err := exec.CommandContext(t.Context(), "git", "ls-files", "../../*.md", "../../*.yaml").Output()
+	const exceptRecorder = ":!../record/testdata/policy.yaml" // this file repeats a YAML key on purpose, to record the warning
+	paths, err := exec.CommandContext(t.Context(), "git", "ls-files", "../../*.md", "../../*.yaml", exceptRecorder).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
