@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,14 +16,19 @@ import (
 
 // This test replaces the default resolver, so it can't run in parallel.
 func TestTimeout_NamesDNSIfItIsSilent(t *testing.T) {
+	var isSilent atomic.Bool
 	original := net.DefaultResolver
 	t.Cleanup(func() { net.DefaultResolver = original })
 	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
-		<-t.Context().Done()
+		if isSilent.Load() {
+			<-t.Context().Done()
+		}
 		return nil, net.ErrClosed
 	}}
 
 	g := startWith(t, Config{URL: "postgres://gateway@db.test/locks"}, 100*time.Millisecond)
+	isSilent.Store(true) // not earlier, or opening the store would take ten seconds
+
 	var err error
 	namesOnlyDNS := func() bool {
 		_, err = g.decide(uuid.New(), acquire("key", me))
