@@ -11,7 +11,7 @@ import (
 // outage describes why a circuit is open. It's never modified, so that requests can read it without a lock.
 type outage struct {
 	cause  error
-	noted  time.Time     // when cause was set
+	noted  time.Time     // time at which cause was set
 	logged []string      // the kinds of causes logged so far
 	over   chan struct{} // closed when the part recovers
 }
