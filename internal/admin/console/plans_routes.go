@@ -1,0 +1,72 @@
+package console
+
+import (
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
+)
+
+// restrictsRoute reports whether moving a project to the given plan would close a route to it, or lower a limit that it
+// has on a route. Like lowersAny, it ignores per-caller limits.
+func restrictsRoute(p *policy.Policy, project uuid.UUID, plan string) bool {
+	current := p.Project(project).Plan
+	overall := p.Explain(project)
+	present := p.ExplainRouteLimits(current)
+	offered := p.ExplainRouteLimits(plan)
+
+	return slices.ContainsFunc(p.Routes(), func(route policy.Route) bool {
+		lowers := lowersOnRoute(&route, overall, onRoute(present, &route), onRoute(offered, &route))
+		return admitsPlan(&route, current) && (lowers || !admitsPlan(&route, plan))
+	})
+}
+
+// lowersOnRoute reports whether a route's limits allow less after a change of plan than before.
+func lowersOnRoute(route *policy.Route, overall, before, after []policy.Explanation) bool {
+	var costs limitdef.Costs
+	costs.Add(route.Cost)
+	for _, limit := range before {
+		was, _ := allowance(before, limit.Field, costs)
+		most, _ := allowance(after, limit.Field, costs)
+		if most < was && !isPerCaller(limit.Field) {
+			return true
+		}
+	}
+
+	if route.Unbilled {
+		isQuota := func(limit policy.Explanation) bool { return slices.Contains(limitdef.UsageQuotas, limit.Field) }
+		overall = slices.DeleteFunc(slices.Clone(overall), isQuota)
+	}
+
+	// Also compare monthly totals. Otherwise 100 per day would seem to allow as much as 100 per minute. A total that
+	// exceeds the project's overall limits takes nothing away.
+	was := monthlyRequests(before, route.Cost)
+	usable := min(was, monthlyRequests(overall, route.Cost))
+	return was != limitdef.Unlimited && monthlyRequests(after, route.Cost) < usable
+}
+
+// monthlyRequests estimates how many requests of the given cost the limits allow per month.
+func monthlyRequests(limits []policy.Explanation, cost int64) int64 {
+	requests, _ := allowance(limits, limitdef.RequestsPerMonth, limitdef.Costs{})
+	credits, _ := allowance(limits, limitdef.CreditsPerMonth, limitdef.Costs{})
+	if cost == 0 || credits == limitdef.Unlimited {
+		return requests
+	}
+	return min(requests, credits/cost)
+}
+
+func admitsPlan(route *policy.Route, plan string) bool {
+	return route.Requirement == nil || route.Requirement.Plans == nil || slices.Contains(route.Requirement.Plans, plan)
+}
+
+// onRoute returns the limits of a route and of its groups.
+func onRoute(all []policy.RouteExplanation, route *policy.Route) (limits []policy.Explanation) {
+	for _, limit := range all {
+		if route.IsLimitedAs(limit.Scope) {
+			limits = append(limits, limit.Explanation)
+		}
+	}
+	return limits
+}
