@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
-// restrictsRoute reports whether moving a project to the given plan would close a route to it, or lower a limit that it
-// has on a route. Like lowersAny, it ignores per-caller limits.
+// restrictsRoute reports whether moving a project to the given plan would remove its access to a route or lower its
+// allowance on a route that is already limited. Like lowersAny, it ignores per-caller limits.
 func restrictsRoute(p *policy.Policy, project uuid.UUID, plan string) bool {
 	current := p.Project(project).Plan
 	overall := p.Explain(project)
@@ -23,7 +23,7 @@ func restrictsRoute(p *policy.Policy, project uuid.UUID, plan string) bool {
 	})
 }
 
-// lowersOnRoute reports whether a route's limits allow less after a change of plan than before.
+// lowersOnRoute reports whether a route's limits allow less traffic after a plan change than before.
 func lowersOnRoute(route *policy.Route, overall, before, after []policy.Explanation) bool {
 	var costs limitdef.Costs
 	costs.Add(route.Cost)
@@ -40,8 +40,8 @@ func lowersOnRoute(route *policy.Route, overall, before, after []policy.Explanat
 		overall = slices.DeleteFunc(slices.Clone(overall), isQuota)
 	}
 
-	// Also compare monthly totals. Otherwise 100 per day would seem to allow as much as 100 per minute. A total that
-	// exceeds the project's overall limits takes nothing away.
+	// Also compare monthly totals. Otherwise 100 per day would seem to allow as much as 100 per minute. A lower total
+	// doesn't count as a reduction if it still covers everything the project's overall limits allow.
 	was := monthlyRequests(before, route.Cost)
 	usable := min(was, monthlyRequests(overall, route.Cost))
 	return was != limitdef.Unlimited && monthlyRequests(after, route.Cost) < usable
