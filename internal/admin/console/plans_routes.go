@@ -2,6 +2,7 @@ package console
 
 import (
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -30,7 +31,11 @@ func lowersOnRoute(route *policy.Route, overall, before, after []policy.Explanat
 	for _, limit := range before {
 		was, _ := allowance(before, limit.Field, costs)
 		most, _ := allowance(after, limit.Field, costs)
-		if most < was && !isPerCaller(limit.Field) {
+
+		// allowance doesn't convert between requests and a bucket of credits.
+		period := limitdef.Of(limit.Field).Period
+		allowsFewer := period > 0 && maxRequests(after, period, route.Cost) < maxRequests(before, period, route.Cost)
+		if (most < was || allowsFewer) && !isPerCaller(limit.Field) {
 			return true
 		}
 	}
@@ -42,15 +47,15 @@ func lowersOnRoute(route *policy.Route, overall, before, after []policy.Explanat
 
 	// Also compare monthly totals. Otherwise 100 per day would seem to allow as much as 100 per minute. A lower total
 	// doesn't count as a reduction if it still covers everything the project's overall limits allow.
-	was := monthlyRequests(before, route.Cost)
-	usable := min(was, monthlyRequests(overall, route.Cost))
-	return was != limitdef.Unlimited && monthlyRequests(after, route.Cost) < usable
+	was := maxRequests(before, limitdef.Month, route.Cost)
+	usable := min(was, maxRequests(overall, limitdef.Month, route.Cost))
+	return was != limitdef.Unlimited && maxRequests(after, limitdef.Month, route.Cost) < usable
 }
 
-// monthlyRequests estimates how many requests of the given cost the limits allow per month.
-func monthlyRequests(limits []policy.Explanation, cost int64) int64 {
-	requests, _ := allowance(limits, limitdef.RequestsPerMonth, limitdef.Costs{})
-	credits, _ := allowance(limits, limitdef.CreditsPerMonth, limitdef.Costs{})
+// maxRequests estimates how many requests of the given cost the limits allow per period.
+func maxRequests(limits []policy.Explanation, period time.Duration, cost int64) int64 {
+	requests, _ := allowance(limits, limitdef.Field(limitdef.Project, limitdef.Requests, period), limitdef.Costs{})
+	credits, _ := allowance(limits, limitdef.Field(limitdef.Project, limitdef.Credits, period), limitdef.Costs{})
 	if cost == 0 || credits == limitdef.Unlimited {
 		return requests
 	}
