@@ -32,7 +32,7 @@ func lowersOnRoute(route *policy.Route, overall, before, after []policy.Explanat
 		was, _ := allowance(before, limit.Field, costs)
 		most, _ := allowance(after, limit.Field, costs)
 
-		// allowance doesn't convert between requests and a bucket of credits.
+		// Compare request counts too, because allowance doesn't convert between request limits and credit buckets.
 		period := limitdef.Of(limit.Field).Period
 		allowsFewer := period > 0 && maxRequests(after, period, route.Cost) < maxRequests(before, period, route.Cost)
 		if (most < was || allowsFewer) && !isPerCaller(limit.Field) {
