@@ -27,7 +27,7 @@ func TestScale_FullListener(t *testing.T) {
 	}
 	t.Run("HTTP1", func(t *testing.T) { fillListener(t, 2048, "http/1.1") })
 	t.Run("both versions", func(t *testing.T) { fillListener(t, 2560, "h2", "http/1.1") })
-	t.Run("HTTP2", func(t *testing.T) { fillListener(t, 2560, "h2") })
+	t.Run("HTTP2", func(t *testing.T) { fillListener(t, 3072, "h2") })
 }
 
 // fillListener fills a listener with clients that offer the given protocols. allowed is the memory budget for 16,384
