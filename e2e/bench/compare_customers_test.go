@@ -113,7 +113,11 @@ func cpuForCustomers(t *testing.T, servers []server, keys []string) (cells []any
 			for key in io.lines(%q) do requests[#requests + 1] = wrk.format("GET", "/", {Host = "api", Authorization = key}) end
 		end
 		function request() return requests[math.random(#requests)] end`, harness.WriteFile(t, "keys", strings.Join(keys, "\n")))
+	return cpuWithRedis(t, servers, script)
+}
 
+// cpuWithRedis returns the CPU time per request of each server and its Redis, for the requests of a wrk script.
+func cpuWithRedis(t *testing.T, servers []server, script string) (cells []any) {
 	return inRounds("%.1f µs", func() (costs []float64) {
 		for _, result := range takeTurns(t, servers, 64, script) {
 			costs = append(costs, float64((result.cpuTime+result.storeTime).Microseconds())/result.requests)
