@@ -36,6 +36,8 @@ func serveAPI(w http.ResponseWriter, r *http.Request) {
 	switch r.URL.Path {
 	case "/fail":
 		w.WriteHeader(http.StatusInternalServerError)
+	case "/crash":
+		panic(http.ErrAbortHandler) // closes the connection without a response
 	case "/export":
 		<-r.Context().Done()
 	case "/download":

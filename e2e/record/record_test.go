@@ -29,6 +29,10 @@ func TestRecord(t *testing.T) {
 	program, err := harness.BinaryAt(commit)
 	must(t, err)
 	stores := []store{localStore(t), redisStore(t), postgresStore(t)}
+	source := interruptedStore(t, program)
+	for _, s := range stores {
+		s.fill(t, program, source)
+	}
 
 	t.Log("recording takes three minutes, and waits for the next hour if this one is about to end")
 	testkit.AvoidEndOf(time.Hour, 4*time.Minute) // the checks expect all usage to be in one hour
@@ -74,6 +78,7 @@ func record(t *testing.T, program string, s store) files {
 	r.hitLimits()
 	r.billStreams()
 	r.forwardInLoop()
+	r.loseResponse()
 	r.stallDownload() // takes long enough for the gateway to write all usage so far
 
 	if s.markUsage != nil {

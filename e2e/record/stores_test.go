@@ -16,6 +16,7 @@ import (
 type store struct {
 	name             string // its directory in lockcore/store
 	url, registryURL string
+	hasFutureClock   bool
 
 	markUsage func(*recording) // records the end of the usage change log; nil if the store has no such log
 	save      func(*recording) // copies the store's data once the gateway has been killed
@@ -66,7 +67,7 @@ func redisStore(t *testing.T) store {
 		r.listCounters()
 		r.listBalances()
 	}
-	return store{name: "redisstore", url: server.URL(), registryURL: harness.BoltURL(t), markUsage: markUsage, save: save}
+	return store{name: "redisstore", url: server.URL(), registryURL: harness.BoltURL(t), hasFutureClock: true, markUsage: markUsage, save: save}
 }
 
 // startFutureRedis starts a server with its data in dir and its clock set by testdata/clock.c.

@@ -100,6 +100,11 @@ func (r *recording) forwardInLoop() {
 	r.send(c, harness.Get("/loop").With(callbackHeader, r.g.URL).With(callbackKeyHeader, c.Credential), http.StatusBadGateway)
 }
 
+// loseResponse covers a 502 whose reason says that the API may have processed the request.
+func (r *recording) loseResponse() {
+	r.send(r.worker(assistant), harness.Get("/crash"), http.StatusBadGateway)
+}
+
 // stallDownload waits until the send timeout ends a download, which takes 30 seconds.
 func (r *recording) stallDownload() {
 	r.leaveOpen(syncer, "/download")
