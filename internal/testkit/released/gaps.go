@@ -10,6 +10,22 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
+// checkOrigin checks that the store isn't mistaken for an unfinished copy. Since 34bd0867, the fixtures inherit that
+// mark from a store that went into service anyway. The heartbeats are left out because they would also clear it.
+func checkOrigin(t *testing.T, stored lists.Storage) {
+	t.Helper()
+	rows, err := stored.Rows(t.Context(), "usage_state", "store")
+	must(t, err)
+	copied := lists.InMemory()
+	for _, row := range rows {
+		must(t, copied.Put(t.Context(), "usage_state", row))
+	}
+
+	if usage.IsUnfinishedCopy(t.Context(), copied) {
+		t.Error("IsUnfinishedCopy: got true, want false")
+	}
+}
+
 // checkGaps checks that a usage query reports the same gaps as it did on the released gateway. The result depends on
 // the current time, so the query runs with a fake clock set to the time of the original query. It uses a copy of the
 // stored rows.
