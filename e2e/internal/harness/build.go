@@ -16,7 +16,7 @@ import (
 )
 
 // previousRelease is the commit of the previous release, which must be able to share a store with this version.
-const previousRelease = "bf17952d"
+const previousRelease = "34bd0867"
 
 var binary string // set by Suite.Run
 
