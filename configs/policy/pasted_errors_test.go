@@ -16,7 +16,7 @@ func TestParse_NamesPastedCharacterInErrors(t *testing.T) {
 		{name: "indentation", text: "default:\n\u2003\u2003max_leases: 1\n", want: "has a special space (U+2003)"},
 		{name: "list item", text: "blocked_ips:\n  - 10.0.0.1\n  – 10.0.0.2\n", want: "p:3: invalid YAML: the line begins with a typographic dash"},
 		{name: "project id", text: "projects:\n  6f1c1a52\u20118a53-4c2b-9a0e-0d3d6d0f4a11: {}\n", want: "has a typographic dash (U+2011)"},
-		{name: "prose beside another mistake", text: "default: {max_leases: *} # don’t – yet\n", want: "begins with * needs quotes"},
+		{name: "typographic comment after another mistake", text: "default: {max_leases: *} # don’t – yet\n", want: "begins with * needs quotes"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			if _, err := Parse("p", []byte(row.text)); err == nil || !strings.Contains(err.Error(), row.want) {

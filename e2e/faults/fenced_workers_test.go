@@ -27,13 +27,13 @@ func (w worker) String() string {
 	return fmt.Sprintf("a worker that %s, with %s at gateway %d", w.action, w.shape, w.gateway)
 }
 
-// behavior is what a worker does around its write. Each hook reports whether it did what it was meant to.
+// behavior is what a worker does before and during its write. Each hook reports whether it succeeded.
 type behavior struct {
 	action      string
 	omitsHeader bool
 	before      func(*fencedRound, *write) bool // runs before the first byte
 	during      func(*fencedRound, *write) bool // runs before the upload's last bytes
-	want        standing                        // the standing that shows this behavior
+	want        standing                        // the standing that this behavior should produce
 }
 
 var (
@@ -55,9 +55,9 @@ var (
 type upload struct {
 	shape      string
 	size       int
-	tail       int // number of the request's bytes that are sent last
+	tail       int // number of trailing request bytes to hold back
 	isChunked  bool
-	isBuffered bool // the gateway reads the whole body before it contacts the API
+	isBuffered bool // true if the gateway reads the whole body before it contacts the API
 }
 
 var (
@@ -77,25 +77,25 @@ type write struct {
 	id      string
 	owner   client
 	lease   history.Lease // the lease from the acquire response
-	expires time.Duration // the latest expiry that the worker was told
-	renewed bool          // a renewal was sent, so the lease may end later than expires
+	expires time.Duration // the latest expiry reported to the worker
+	renewed bool          // true if a renewal was sent, so the lease may end later than expires
 
 	began   time.Duration
 	resumed time.Duration // just before the last bytes were sent
 	ended   time.Duration
 
-	status   int    // 0 without a response
+	status   int    // 0 if there was no response
 	response string // the body or the error
 }
 
-// standing is what a write's record proves about its lease.
+// standing classifies a write by what its record proves about its lease.
 type standing string
 
 const (
 	unfenced standing = "without the header"
 	expired  standing = "finished after the expiry"
 	held     standing = "within the lease"
-	unclear  standing = "interrupted or near the expiry" // may arrive or not; see Limits in docs/fencing.md
+	unclear  standing = "interrupted or near the expiry" // may or may not arrive; see Limits in docs/fencing.md
 )
 
 var wantStatus = map[standing]int{unfenced: http.StatusPreconditionRequired, expired: http.StatusPreconditionFailed, held: http.StatusOK}
@@ -119,7 +119,7 @@ func (w *write) hasTimedOut() bool {
 	return w.status == http.StatusServiceUnavailable || w.status == http.StatusRequestTimeout
 }
 
-// untilShown repeats a worker with new locks until one of its writes shows its behavior. It fails the test after a minute.
+// untilShown reruns a worker with new locks until a write exercises its behavior. It fails the test after a minute.
 func (r *fencedRound) untilShown(who worker) {
 	var last string
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline) && r.t.Context().Err() == nil; pause() {
@@ -136,10 +136,10 @@ func (r *fencedRound) untilShown(who worker) {
 		}
 		last = r.describe(w)
 	}
-	r.t.Errorf("%v: no attempt in a minute showed that behavior, want one. The last attempt: %s", who, last)
+	r.t.Errorf("%v: no attempt exercised that behavior within a minute, want one; last attempt: %s", who, last)
 }
 
-// attempt sends and records one write, and reports whether it showed the worker's behavior.
+// attempt sends and records one write, and reports whether it exercised the worker's behavior.
 func (r *fencedRound) attempt(who worker, owner client, lease history.Lease) (w *write, isShown bool) {
 	w = &write{worker: who, id: uuid.NewString(), owner: owner, lease: lease, expires: lease.Expires}
 	if who.before != nil && !who.before(r, w) {
@@ -165,8 +165,8 @@ func (r *fencedRound) attempt(who worker, owner client, lease history.Lease) (w 
 	return w, isShown && hasOutcome && w.standing() == who.want
 }
 
-// put sends a write and records its response. It calls beforeTail before the last bytes, and uses a plain connection
-// so that no buffer changes when they are sent.
+// put sends a write and records its response. It calls beforeTail before the last bytes, and uses a raw connection
+// so that buffering can't affect their timing.
 func (r *fencedRound) put(w *write, beforeTail func()) error {
 	address := r.gateways[w.gateway].address
 	request, err := w.encode(address)
@@ -218,7 +218,7 @@ func (w *write) encode(address string) ([]byte, error) {
 	return encoded.Bytes(), err
 }
 
-// untilUploading reports whether the upload began before the lease expired. A streamed one must have reached the API.
+// untilUploading reports whether the upload began before the lease expired. A streamed upload must have reached the API.
 func (r *fencedRound) untilUploading(w *write) bool {
 	for ; r.now() < w.expires; time.Sleep(20 * time.Millisecond) {
 		if w.isBuffered || r.arrivalOf(w).began > 0 {

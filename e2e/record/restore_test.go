@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// interruptedStore returns the URL of a store that went into service after an interrupted copy. A store that's filled
-// from it gets the used_anyway mark. It holds no usage, because the checks expect only the scenario's.
+// interruptedStore returns the URL of a store that went into service after an interrupted copy. Any copy of it gets
+// the used_anyway mark. The store holds no usage, because the checks expect only the scenario's usage.
 func interruptedStore(t *testing.T, program string) string {
 	api := startAPI(t)
 	serve := func(url string) *harness.Gateway {
@@ -41,11 +41,11 @@ func interruptedStore(t *testing.T, program string) string {
 	return server.URL()
 }
 
-// fill copies the source into s. The copy fails unless the release sees that the source went into service.
+// fill copies the source into s. The copy fails unless the release detects that the source went into service.
 func (s store) fill(t *testing.T, program, source string) {
 	target := s.url
 	var settings harness.Settings
-	if s.hasFutureClock { // leases can't be copied between clocks that differ, so send only the usage to this store
+	if s.hasFutureClock { // leases can't be copied between stores whose clocks differ, so copy only the usage here
 		target = harness.BoltURL(t)
 		settings = harness.Settings{"GATEWAY_STORE": target, "GATEWAY_AUDIT_HISTORY": s.url}
 	}

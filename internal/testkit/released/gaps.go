@@ -10,8 +10,9 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// checkOrigin checks that the store isn't mistaken for an unfinished copy. Since 34bd0867, the fixtures inherit that
-// mark from a store that went into service anyway. The heartbeats are left out because they would also clear it.
+// checkOrigin checks that the store isn't mistaken for an unfinished copy. Since 34bd0867, the fixtures are copied
+// from a store that went into service after an interrupted copy. Heartbeats are omitted because they alone would make
+// the check pass.
 func checkOrigin(t *testing.T, stored lists.Storage) {
 	t.Helper()
 	rows, err := stored.Rows(t.Context(), "usage_state", "store")
