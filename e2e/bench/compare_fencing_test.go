@@ -29,10 +29,10 @@ func TestCompareRequiredLock(t *testing.T) {
 	unfenced := b.start(harness.Binary(), "", false)
 
 	printRow("CPU time with Redis, PUT 1 KiB", "measured", "baseline")
-	printRow("a locked route, against an unfenced request", b.cpu(locked, unfenced)...)
-	printRow("a locked route, against a fenced request", b.cpu(locked, fenced)...)
-	printRow("a fenced request, against the other gateway", b.cpu(fenced, b.start(other, "", true))...)
-	printRow("an unfenced request, against the other gateway", b.cpu(unfenced, b.start(other, "", false))...)
+	printRow("a locked route vs. an unfenced request", b.cpu(locked, unfenced)...)
+	printRow("a locked route vs. a fenced request", b.cpu(locked, fenced)...)
+	printRow("a fenced request vs. the other gateway", b.cpu(fenced, b.start(other, "", true))...)
+	printRow("an unfenced request vs. the other gateway", b.cpu(unfenced, b.start(other, "", false))...)
 }
 
 // fencingBench starts gateways that serve one project's writes to job 7.
