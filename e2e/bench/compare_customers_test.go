@@ -116,7 +116,7 @@ func cpuForCustomers(t *testing.T, servers []server, keys []string) (cells []any
 	return cpuWithRedis(t, servers, script)
 }
 
-// cpuWithRedis returns the CPU time per request of each server and its Redis, while running a wrk script.
+// cpuWithRedis runs a wrk script and returns each server's CPU time per request, including Redis.
 func cpuWithRedis(t *testing.T, servers []server, script string) (cells []any) {
 	return inRounds("%.1f µs", func() (costs []float64) {
 		for _, result := range takeTurns(t, servers, 64, script) {

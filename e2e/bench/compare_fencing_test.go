@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestCompareRequiredLock prints the cost of a route that requires a lock. The baseline for a route without one is the
-// -against binary, if one is given.
+// TestCompareRequiredLock prints the cost of a route that requires a lock. For routes without a lock, the baseline is the -against binary if
+// that flag is set.
 func TestCompareRequiredLock(t *testing.T) {
 	if !*compare {
 		t.Skip("takes minutes; run it with make compare")
@@ -42,7 +42,7 @@ type fencingBench struct {
 	fences  map[server]string // the X-Volcano-Fence header for each gateway whose requests are fenced
 }
 
-// start starts a gateway with its own Redis, and adds fields to the job's route.
+// start starts a gateway with its own Redis. It appends fields to the job route's settings.
 func (b fencingBench) start(path, fields string, isFenced bool) server {
 	redis := harness.StartRedis(b.t)
 	policy := `routes: {/: {auth: service_role}, "/jobs/{id}/*": {auth: service_role` + fields + "}}"
@@ -58,7 +58,7 @@ func (b fencingBench) start(path, fields string, isFenced bool) server {
 	return s
 }
 
-// cpu returns the CPU time per request of each gateway and its Redis.
+// cpu returns each gateway's CPU time per request, including Redis.
 func (b fencingBench) cpu(servers ...server) (cells []any) {
 	script := `wrk.method = "PUT"; wrk.path = "/jobs/7/result"; wrk.body = string.rep("x", 1024);` + setCredential
 	for s, fence := range b.fences {
