@@ -1,0 +1,372 @@
+package proxy_test
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/proxy"
+)
+
+const (
+	bufferedRoutes = `routes:
+  /: {auth: optional, buffer_body: true}
+  /report: {lock: report}
+  /small: {auth: optional, max_body: 15KB}
+  /hurried: {auth: optional, timeout: 1s}
+  /videos: {auth: optional, buffer_body: false}`
+
+	chunkedFraming = "Transfer-Encoding: chunked"
+	page           = proxy.BufferPage
+)
+
+var halfBody = strings.Repeat("x", halfUpload)
+
+func lengthOf(size int) string { return fmt.Sprint("Content-Length: ", size) }
+
+// bufferingGateway has bufferedRoutes. When the test ends, it checks that no memory is left in buffers.
+type bufferingGateway struct {
+	*gateway
+	connections atomic.Int64 // connections that the API has accepted
+}
+
+func startBufferingGateway(t *testing.T, api http.HandlerFunc, options ...func(*configs.Settings)) *bufferingGateway {
+	g := &bufferingGateway{}
+	upstream := httptest.NewUnstartedServer(api)
+	upstream.Config.ConnContext = func(ctx context.Context, _ net.Conn) context.Context {
+		g.connections.Add(1)
+		return ctx
+	}
+	upstream.Start()
+	t.Cleanup(upstream.Close)
+
+	g.gateway = startGateway(t, upstream.URL, append(options, withAudit)...)
+	g.setPolicy(bufferedRoutes)
+	t.Cleanup(func() { g.awaitPages(0) })
+	return g
+}
+
+func (g *gateway) awaitPages(want int) {
+	g.t.Helper()
+	if got := testkit.Await(want, func() int { return int(g.proxy.BufferedBytes().Load()) / page }); got != want {
+		g.t.Fatalf("buffered bodies use %d pages, want %d", got, want)
+	}
+}
+
+// sendHalf starts a chunked request and waits until the gateway is buffering it.
+func (g *gateway) sendHalf(line string, headers ...string) *client {
+	g.t.Helper()
+	c := g.connect()
+	c.write(requestText(line, append(headers, chunkedFraming)...) + chunk(halfBody))
+	g.awaitPages(1)
+	return c
+}
+
+func (g *bufferingGateway) wantNoConnection() {
+	g.t.Helper()
+	if got := g.connections.Load(); got != 0 {
+		g.t.Errorf("the API got %d connections, want none", got)
+	}
+}
+
+func TestBufferBody_ForwardsTheSameBytesWithALength(t *testing.T) {
+	t.Parallel()
+	c := startBufferingGateway(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Framing", fmt.Sprint(r.Header["Content-Length"], r.TransferEncoding, r.Header["Expect"]))
+		echo(w, r)
+	}).connect()
+
+	var text strings.Builder
+	for text.Len() < 1<<20 {
+		text.WriteString(rand.Text())
+	}
+
+	for _, size := range []int{0, 1, middleware.SmallBody, middleware.SmallBody + 1, page - 1, page, page + 1, 2 * page, 1 << 20} {
+		body := text.String()[:size]
+		var chunks strings.Builder
+		for rest := body; rest != ""; rest = rest[min(len(rest), 5000):] {
+			chunks.WriteString(chunk(rest[:min(len(rest), 5000)]))
+		}
+
+		for name, request := range map[string]string{
+			"with a length":      requestText("PUT /", lengthOf(size)) + body,
+			"chunked":            requestText("PUT /", chunkedFraming) + chunks.String() + lastChunk,
+			"after 100 Continue": requestText("PUT /", chunkedFraming, "Expect: 100-continue") + chunks.String() + lastChunk,
+		} {
+			r := c.do(request)
+			if got, want := r.Header.Get("Framing"), fmt.Sprintf("[%d] [] []", size); got != want || r.body != body {
+				t.Fatalf("%d bytes %s: got %d with the framing %q and %d bytes, want %q and the same bytes", size, name, r.StatusCode, got, len(r.body), want)
+			}
+		}
+	}
+}
+
+func TestBufferBody_InterruptedUploadNeverReachesTheAPI(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		interrupt func(*bufferingGateway, *client)
+		status    int
+	}{
+		"disconnect":    {interrupt: func(_ *bufferingGateway, c *client) { _ = c.Close() }, status: 400},
+		"invalid chunk": {interrupt: func(_ *bufferingGateway, c *client) { c.write("zz\r\n") }, status: 400},
+		"over max_body": {interrupt: func(_ *bufferingGateway, c *client) { c.write(chunk(halfBody)) }, status: 413},
+		"shutdown":      {interrupt: func(g *bufferingGateway, _ *client) { g.proxy.Cancel() }, status: 502},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startBufferingGateway(t, echo)
+			c.interrupt(g, g.sendHalf("PUT /small"))
+
+			testkit.Eventually(t, "the request has an event", func() bool { return len(g.audit.Recent()) > 0 })
+			if e := g.lastEvent(); e.Status != c.status || e.Upstream != "" {
+				t.Errorf("got the event %s, want status %d and no upstream", e.Line, c.status)
+			}
+			g.wantNoConnection()
+		})
+	}
+}
+
+func TestBufferBody_FrozenClientTimesOutAndCostsNothing(t *testing.T) {
+	t.Parallel()
+	g := startPricedGateway(t)
+	g.proxy.SetBodyIdleTimeout(shortTimeout)
+	g.setPolicy("routes: {/: {auth: required, cost: 100, buffer_body: true}}")
+
+	g.do(requestText("PUT /", g.key, lengthOf(2*halfUpload))+halfBody).want(t, "half a body", "408")
+	if e := g.lastEvent(); e.Credits != 0 || e.Upstream != "" {
+		t.Errorf("got the event %s, want no credits and no upstream", e.Line)
+	}
+	g.awaitPages(0)
+}
+
+func TestBufferBody_RefusesBeforeReadingTheBody(t *testing.T) {
+	t.Parallel()
+	g := startBufferingGateway(t, echo)
+	for want, request := range map[string]string{
+		"401":                           requestText("PUT /report", lengthOf(halfUpload)),
+		"lock_required":                 requestText("PUT /report", lengthOf(halfUpload), bearerOf(t, auth.ServiceRole)),
+		"15KB, the limit for this path": requestText("PUT /small", lengthOf(limitdef.MaxBufferedBody+1)),
+		"32MiB, the limit for a route":  requestText("PUT /", lengthOf(limitdef.MaxBufferedBody+1)),
+	} {
+		if r := g.do(request + "x"); !strings.Contains(r.Status+r.body, want) {
+			t.Errorf("%q got %d %s, want %q", request, r.StatusCode, r.body, want)
+		}
+	}
+}
+
+func TestBufferBody_EndsAChunkedBodyAtTheLimit(t *testing.T) {
+	t.Parallel()
+	g := startBufferingGateway(t, echo)
+	c := g.connect()
+	c.write(requestText("PUT /", chunkedFraming) + chunk(strings.Repeat("x", limitdef.MaxBufferedBody)))
+	g.awaitPages(limitdef.MaxBufferedBody/page + 1)
+
+	c.write(chunk("x"))
+	c.read(http.MethodPut).want(t, "one byte too many", "413")
+	g.wantNoConnection()
+}
+
+func TestBufferBody_UsesNoSlotOrTimeoutWhileItArrives(t *testing.T) {
+	t.Parallel()
+	g := startBufferingGateway(t, echo, withCapacityOfOne)
+	slow := g.sendHalf("PUT /hurried")
+	g.do(requestText("PUT /", lengthOf(halfUpload))+halfBody).want(t, "another upload", halfBody)
+
+	time.Sleep(shortTimeout + shortTimeout/2)
+	slow.write(lastChunk)
+	slow.read(http.MethodPut).want(t, "an upload that outlasted the timeout", halfBody)
+}
+
+func TestBufferBody_ChecksTheLeaseAfterTheBody(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		path  string
+		later func() (store.Decision, error)
+		want  string
+	}{
+		"renewed":              {path: "/report", later: lease(12, time.Minute), want: halfBody},
+		"taken over":           {path: "/report", later: lease(13, time.Minute), want: "412"},
+		"store down":           {path: "/report", later: down, want: "503"},
+		"route without a lock": {path: "/other", later: free, want: "412"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startBufferingGateway(t, echo)
+			var isLater atomic.Bool
+			g.store.decide = func() (store.Decision, error) {
+				if isLater.Load() {
+					return c.later()
+				}
+				return lease(12, time.Minute)()
+			}
+
+			client := g.sendHalf("PUT "+c.path, bearerOf(t, auth.ServiceRole), "X-Volcano-Fence: report=12")
+			isLater.Store(true)
+			client.write(lastChunk)
+
+			client.read(http.MethodPut).want(t, "the upload", c.want)
+			if c.want != halfBody {
+				g.wantNoConnection()
+			}
+		})
+	}
+}
+
+func TestBufferBody_SendsEverythingOnceForwardingHasBegun(t *testing.T) {
+	t.Parallel()
+	const size = limitdef.MaxBufferedBody // more than the socket buffers hold
+	begun, resume, received := make(chan struct{}), make(chan struct{}), make(chan int64, 1)
+	g := startBufferingGateway(t, func(_ http.ResponseWriter, r *http.Request) {
+		close(begun)
+		<-resume
+		n, _ := io.Copy(io.Discard, r.Body)
+		received <- n
+	})
+
+	var isReleased atomic.Bool
+	g.store.decide = func() (store.Decision, error) {
+		if isReleased.Load() {
+			return free()
+		}
+		return lease(12, time.Minute)()
+	}
+
+	c := g.connect()
+	c.write(requestText("PUT /report", bearerOf(t, auth.ServiceRole), "X-Volcano-Fence: report=12", lengthOf(size)) + strings.Repeat("x", size))
+	receive(t, begun, "the request")
+
+	isReleased.Store(true)
+	_ = c.Close()
+	time.Sleep(3 * proxy.LongWait) // long enough for the supervisor to notice
+	close(resume)
+
+	if got := receive(t, received, "the end of the body"); got != size {
+		t.Errorf("after the client released the lock and disconnected, the API got %d bytes, want all %d", got, size)
+	}
+}
+
+func TestBufferBody_DisconnectCancelsARequestThatWasSent(t *testing.T) {
+	t.Parallel()
+	for _, body := range []string{"small", halfBody} {
+		read, cancelled := make(chan struct{}), make(chan struct{})
+		g := startBufferingGateway(t, func(_ http.ResponseWriter, r *http.Request) {
+			_, _ = io.Copy(io.Discard, r.Body)
+			close(read)
+			<-r.Context().Done()
+			close(cancelled)
+		}, func(s *configs.Settings) { s.UpstreamTimeout = 2 * testTimeout })
+
+		c := g.connect()
+		c.write(requestText("PUT /", chunkedFraming) + chunk(body) + lastChunk)
+		receive(t, read, "the body")
+		g.awaitPages(0) // a slow response doesn't keep the memory
+
+		_ = c.Close()
+		receive(t, cancelled, "the cancellation")
+	}
+}
+
+func TestBufferBody_IsCheckedAgainstTheCurrentPolicy(t *testing.T) {
+	t.Parallel()
+	project := uuid.New()
+	key := "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "k"})
+
+	for name, c := range map[string]struct{ policy, want string }{
+		"revoked key":    {policy: fmt.Sprintf("projects: {%s: {revoked_keys: [k]}}", project), want: "401"},
+		"denied route":   {policy: "routes: {/: {auth: deny}}", want: "403"},
+		"lower max_body": {policy: "routes: {/: {max_body: 1KiB}}", want: "413"},
+		"new lock":       {policy: "routes: {/: {lock: report}}", want: "428"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startBufferingGateway(t, echo)
+			client := g.sendHalf("PUT /", key)
+			g.setPolicy("%s", c.policy)
+			client.write(lastChunk)
+
+			client.read(http.MethodPut).want(t, "the upload", c.want)
+			g.wantNoConnection()
+		})
+	}
+}
+
+func TestBufferBody_TrailersDoNotCountAsHeaders(t *testing.T) {
+	t.Parallel()
+	g := startBufferingGateway(t, echo)
+	g.setPolicy("routes: {/: {auth: off, buffer_body: true, cors: {origins: [https://a.example]}}}")
+
+	r := g.do(requestText("PUT /", chunkedFraming) + chunk("body") + "0\r\nOrigin: https://a.example\r\n\r\n")
+	if got := r.Header.Get("Access-Control-Allow-Origin"); got != "" || r.body != "body" {
+		t.Errorf("with Origin in a trailer: got %q and the allowed origin %q, want the body and no origin", r.body, got)
+	}
+}
+
+func TestBufferBody_FullMemoryRefusesOnlyLargeBufferedBodies(t *testing.T) {
+	t.Parallel()
+	large := strings.Repeat("x", 2*page-1)
+	g := startBufferingGateway(t, echo)
+	c := g.connect()
+	c.write(requestText("PUT /", lengthOf(limitdef.MaxBufferedBody)) + large)
+	g.awaitPages(2) // only for what has arrived
+
+	const others = proxy.MaxBufferedBytes - 2*page
+	g.proxy.BufferedBytes().Add(others)
+	defer g.proxy.BufferedBytes().Add(-others)
+
+	g.do(requestText("PUT /", chunkedFraming)+chunk("small")+lastChunk).want(t, "a small body", "small")
+	g.do(requestText("PUT /videos", lengthOf(len(large)))+large).want(t, "a streamed body", large)
+
+	c.write("xx")
+	r := c.read(http.MethodPut)
+	if p := r.problem(); r.StatusCode != http.StatusServiceUnavailable || p.Outcome != "not_applied" || r.Header.Get("Retry-After") == "" {
+		t.Errorf("a body that needs another page got %d %v %s, want 503 with Retry-After and not_applied", r.StatusCode, r.Header, r.body)
+	}
+	g.do(requestText("PUT /", lengthOf(len(large)))+large).want(t, "a body that fits in the freed memory", large)
+}
+
+func TestBufferBody_APIThatDoesNotReadTheBody(t *testing.T) {
+	t.Parallel()
+	const size = limitdef.MaxBufferedBody
+	g := startBufferingGateway(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/hurried" {
+			<-t.Context().Done()
+		}
+		w.WriteHeader(http.StatusUnauthorized)
+	})
+
+	for path, want := range map[string]string{"/": "401", "/hurried": "504"} {
+		g.do(requestText("PUT "+path, lengthOf(size))+strings.Repeat("x", size)).want(t, path, want)
+		g.awaitPages(0)
+	}
+}
+
+func TestBufferBody_SlowUploadsLeaveAQuarterOfTheListener(t *testing.T) {
+	t.Parallel()
+	g := startHungGateway(t)
+	g.setPolicy(bufferedRoutes)
+
+	slow := requestText("PUT /", lengthOf(halfUpload)) + "x"
+	for range maxWithQueuing {
+		g.connect().write(slow)
+	}
+	g.awaitPages(maxWithQueuing)
+
+	g.do(slow).wantUnsent(t, "an upload beyond three quarters")
+	g.fillTo(1, requestText("GET /"))
+}
