@@ -3,6 +3,7 @@ package proxy
 import (
 	"errors"
 	"io"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -94,9 +95,14 @@ func (x *exchange) isSendingBuffer() bool {
 	return isBufferedUpload && !x.sent.Load() && !x.streaming.Load()
 }
 
-// bodyBuffer holds a request body in pages of maxPart bytes. It's filled first, and then read once.
+// page holds part of a buffered body. A transferBuffer is slightly larger, so Go would allocate 40 KiB for it.
+type page [maxPart]byte
+
+var pagePool = sync.Pool{New: func() any { return new(page) }}
+
+// bodyBuffer holds a request body in pages. It's filled first, and then read once.
 type bodyBuffer struct {
-	pages  []*transferBuffer
+	pages  []*page
 	offset int           // bytes already read from the first page
 	size   int           // bytes not yet read
 	total  *atomic.Int64 // bytes in the pages of all the gateway's buffers
@@ -106,13 +112,13 @@ type bodyBuffer struct {
 // buffering too much. The first page is never refused, so small bodies always fit.
 func (b *bodyBuffer) freeSpace() ([]byte, error) {
 	if b.size == len(b.pages)*maxPart {
-		b.pages = append(b.pages, transferBuffers.Get().(*transferBuffer)) //nolint:errcheck,forcetypeassert // the pool has nothing else
+		b.pages = append(b.pages, pagePool.Get().(*page)) //nolint:errcheck,forcetypeassert // the pool has nothing else
 		if b.total.Add(maxPart) > maxBufferedBytes && len(b.pages) > 1 {
 			b.release() // do it right away, or other uploads would fail too
 			return nil, errBuffersFull
 		}
 	}
-	return b.pages[len(b.pages)-1][b.size%maxPart : maxPart], nil
+	return b.pages[len(b.pages)-1][b.size%maxPart:], nil
 }
 
 // Read implements io.Reader. It frees pages as it goes, because the response may take much longer than the upload.
@@ -144,7 +150,7 @@ func (b *bodyBuffer) release() {
 
 // dropPage frees the first page.
 func (b *bodyBuffer) dropPage() {
-	transferBuffers.Put(b.pages[0])
+	pagePool.Put(b.pages[0])
 	b.total.Add(-maxPart)
 
 	b.pages[0] = nil
