@@ -3,9 +3,11 @@ package boltstore
 import (
 	"encoding/binary"
 	"path/filepath"
+	"strconv"
 	"sync/atomic"
 	"testing"
 
+	"github.com/google/uuid"
 	"go.etcd.io/bbolt"
 
 	"github.com/project-locks/gateway/lockcore/store/storetest"
@@ -19,6 +21,32 @@ func BenchmarkList(b *testing.B) {
 	defer s.Close() //nolint:errcheck // a benchmark
 	s.db.NoSync = true
 	storetest.BenchList(b, s)
+}
+
+// BenchmarkFreeAll should take about the same time per lease at both sizes.
+func BenchmarkFreeAll(b *testing.B) {
+	for _, leases := range []int{10_000, 100_000} {
+		b.Run(strconv.Itoa(leases), func(b *testing.B) {
+			s, err := Open(filepath.Join(b.TempDir(), "locks.db"), ignore)
+			if err != nil {
+				b.Fatal(err)
+			}
+			defer s.Close() //nolint:errcheck // a benchmark
+			s.db.NoSync = true
+
+			project := uuid.New()
+			for b.Loop() {
+				b.StopTimer()
+				importLeases(b, s, project, leases)
+				b.StartTimer()
+
+				if _, err := s.FreeAll(b.Context(), project); err != nil {
+					b.Fatal(err)
+				}
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*leases), "ns/lease")
+		})
+	}
 }
 
 // BenchmarkDecide compares the store with plain bbolt commits of the same number of
