@@ -1,0 +1,116 @@
+package proxy_test
+
+import (
+	"bufio"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/transport/socket"
+)
+
+const burstSize = 6
+
+// burstGateway is a gateway that a burst has left with burstSize idle upstream connections.
+type burstGateway struct {
+	*gateway
+	accepted atomic.Int64 // connections that the upstream has accepted
+	burst    sync.WaitGroup
+}
+
+// startBurstGateway starts an upstream that closes a connection without responding if drops returns true. It passes
+// drops the connection's number, starting at 1.
+func startBurstGateway(t *testing.T, drops func(conn net.Conn, number int64, r *http.Request) bool) *burstGateway {
+	g := &burstGateway{}
+	g.gateway = startGateway(t, startRawUpstream(t, func(conn net.Conn) {
+		number := g.accepted.Add(1)
+		for reader := bufio.NewReader(conn); ; {
+			r, err := http.ReadRequest(reader)
+			if err != nil || drops(conn, number, r) {
+				return
+			}
+
+			if r.URL.Path == "/burst" {
+				g.burst.Done()
+				g.burst.Wait()
+			}
+			_, _ = io.Copy(io.Discard, r.Body)
+			_, _ = io.WriteString(conn, emptyResponse)
+		}
+	}), func(s *configs.Settings) { s.UpstreamIdleTimeout = testTimeout })
+
+	g.sendBurst(burstSize)
+	g.get("/") // shows that the upstream supports reuse
+	return g
+}
+
+// sendBurst sends requests that need a connection each.
+func (g *burstGateway) sendBurst(requests int) {
+	g.burst.Add(requests)
+	var clients sync.WaitGroup
+	for range requests {
+		clients.Go(func() { g.get("/burst") })
+	}
+	clients.Wait()
+}
+
+func (g *burstGateway) post(path string, size int) response {
+	return g.do(requestText("POST "+path, lengthOf(size)) + strings.Repeat("x", size))
+}
+
+var bodySizes = map[string]int{"no body": 0, "a small body": 6000, "an upload": 200_000}
+
+// After the upstream's address moves to another machine, each old connection looks healthy until it's used.
+func TestReuse_LosesAtMostTwoRequestsWhenTheAddressMoves(t *testing.T) {
+	t.Parallel()
+	for name, size := range bodySizes {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startBurstGateway(t, func(conn net.Conn, number int64, r *http.Request) bool {
+				isOld := number <= burstSize && r.URL.Path == "/moved"
+				if isOld {
+					socket.ResetOnClose(conn)
+				}
+				return isOld
+			})
+
+			failed := 0
+			for range burstSize {
+				if g.post("/moved", size).StatusCode != http.StatusOK {
+					failed++
+				}
+			}
+			if failed > 2 {
+				t.Errorf("%d of %d requests failed, want at most 2", failed, burstSize)
+			}
+		})
+	}
+}
+
+// Otherwise one client that keeps calling a broken endpoint would make all the others reconnect. If the endpoint leaves
+// part of the body unread, its close arrives as a reset.
+func TestReuse_KeepsOtherConnectionsWhenAHandlerCrashes(t *testing.T) {
+	t.Parallel()
+	for name, size := range bodySizes {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startBurstGateway(t, func(_ net.Conn, _ int64, r *http.Request) bool { return r.URL.Path == "/crash" })
+
+			const crashes = 2
+			for range crashes {
+				g.post("/crash", size).want(t, "the broken endpoint", "502")
+				g.get("/")
+			}
+
+			g.sendBurst(burstSize - crashes)
+			if opened := g.accepted.Load() - burstSize; opened > 0 {
+				t.Errorf("after %d crashes, other clients needed %d new connections, want none", crashes, opened)
+			}
+		})
+	}
+}
