@@ -20,12 +20,13 @@ const maxBufferedBytes = 256 << 20
 
 // bufferBody waits for the whole request body, then checks that the request may still be forwarded.
 func (x *exchange) bufferBody() (err error) {
-	// Slow clients must not fill the listener, so they have the same limits as requests that are waiting for a slot.
-	if err := x.rejectionError(x.entry.Queue(x.route.share(), clientconn.PressureOn(x.clientConn))); err != nil {
-		return err
-	}
-	if err := x.receiveBody(); err != nil {
-		return err
+	switch {
+	case x.kind == kindUpload:
+		if err := x.receiveBody(); err != nil {
+			return err
+		}
+	case !x.record.Continued: // a small body arrives before admission, unless the client waits for 100 Continue
+		return nil
 	}
 
 	if x.route, err = x.proxy.recheckAfterWait(x.client, x.record, x.route); err != nil {
@@ -37,6 +38,11 @@ func (x *exchange) bufferBody() (err error) {
 
 // receiveBody replaces the request's body with a copy in memory.
 func (x *exchange) receiveBody() error {
+	// Slow clients must not fill the listener, so they have the same limits as requests that are waiting for a slot.
+	if err := x.rejectionError(x.entry.Queue(x.route.share(), clientconn.PressureOn(x.clientConn))); err != nil {
+		return err
+	}
+
 	// Save the headers, because fasthttp adds the trailers to them, and later checks must not see those.
 	request := &x.client.Request
 	var admitted fasthttp.RequestHeader

@@ -17,9 +17,11 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/middleware"
 	"github.com/project-locks/gateway/proxy"
 )
@@ -29,6 +31,7 @@ const (
   /: {auth: optional, buffer_body: true}
   /report: {lock: report}
   /small: {auth: optional, max_body: 15KB}
+  /large: {auth: optional, max_body: 33MiB}
   /hurried: {auth: optional, timeout: 1s}
   /videos: {auth: optional, buffer_body: false}`
 
@@ -163,6 +166,7 @@ func TestBufferBody_RefusesBeforeReadingTheBody(t *testing.T) {
 		"lock_required":                 requestText("PUT /report", lengthOf(halfUpload), bearerOf(t, auth.ServiceRole)),
 		"15KB, the limit for this path": requestText("PUT /small", lengthOf(limitdef.MaxBufferedBody+1)),
 		"32MiB, the limit for a route":  requestText("PUT /", lengthOf(limitdef.MaxBufferedBody+1)),
+		"larger than 32MiB":             requestText("PUT /large", lengthOf(2*limitdef.MaxBufferedBody)),
 	} {
 		if r := g.do(request + "x"); !strings.Contains(r.Status+r.body, want) {
 			t.Errorf("%q got %d %s, want %q", request, r.StatusCode, r.body, want)
@@ -306,6 +310,38 @@ func TestBufferBody_IsCheckedAgainstTheCurrentPolicy(t *testing.T) {
 	}
 }
 
+// The server reads a small body itself, but after 100 Continue the request has already been admitted.
+func TestBufferBody_SmallBodyAfter100ContinueIsCheckedAgain(t *testing.T) {
+	t.Parallel()
+	project := uuid.New()
+	key := "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "k"})
+	g := startBufferingGateway(t, echo)
+
+	c := g.connect()
+	c.write(requestText("PUT /", key, lengthOf(len("small")), "Expect: 100-continue"))
+	readHead(c.r)
+	g.setPolicy("projects: {%s: {revoked_keys: [k]}}", project)
+
+	c.do("small").want(t, "a body that arrived after the revocation", "401")
+	g.wantNoConnection()
+}
+
+func TestBufferBody_ReachesTheSecondInstanceWhole(t *testing.T) {
+	t.Parallel()
+	for _, body := range []string{"small", strings.Repeat(rand.Text(), 10_000)} {
+		down, up := "http://"+redistest.FreeAddr(t), startUpstream(t, echo)
+		g := startGateway(t, up)
+		g.setPolicy("routes: {/: {auth: off, buffer_body: true, upstream: [%q, %q]}}", down, up)
+
+		for range 2 { // whichever instance is tried first, one of these requests starts with the one that is down
+			if r := g.do(requestText("PUT /", chunkedFraming) + chunk(body) + lastChunk); r.body != body {
+				t.Errorf("sending %d bytes: got status %d and %d bytes back, want the same bytes", len(body), r.StatusCode, len(r.body))
+			}
+		}
+		g.awaitPages(0)
+	}
+}
+
 func TestBufferBody_TrailersDoNotCountAsHeaders(t *testing.T) {
 	t.Parallel()
 	g := startBufferingGateway(t, echo)
@@ -336,6 +372,9 @@ func TestBufferBody_FullMemoryRefusesOnlyLargeBufferedBodies(t *testing.T) {
 	r := c.read(http.MethodPut)
 	if p := r.problem(); r.StatusCode != http.StatusServiceUnavailable || p.Outcome != "not_applied" || r.Header.Get("Retry-After") == "" {
 		t.Errorf("a body that needs another page got %d %v %s, want 503 with Retry-After and not_applied", r.StatusCode, r.Header, r.body)
+	}
+	if e := g.lastEvent(); e.Reason != eventcode.BuffersFull {
+		t.Errorf("got the event %s, want the reason %q", e.Line, eventcode.BuffersFull)
 	}
 	g.do(requestText("PUT /", lengthOf(len(large)))+large).want(t, "a body that fits in the freed memory", large)
 }
