@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// TestCompareRequiredLock prints the cost of a route that requires a lock. For routes without a lock, the baseline is the -against binary if
+// TestCompareRequiredLock prints the cost of a route that requires a lock. The "other gateway" is the -against binary if
 // that flag is set.
 func TestCompareRequiredLock(t *testing.T) {
 	if !*compare {
@@ -31,6 +31,7 @@ func TestCompareRequiredLock(t *testing.T) {
 	printRow("CPU time with Redis, PUT 1 KiB", "measured", "baseline")
 	printRow("a locked route vs. an unfenced request", b.cpu(locked, unfenced)...)
 	printRow("a locked route vs. a fenced request", b.cpu(locked, fenced)...)
+	printRow("a locked route vs. the other gateway", b.cpu(locked, b.start(other, `, lock: "job:{id}"`, true))...)
 	printRow("a fenced request vs. the other gateway", b.cpu(fenced, b.start(other, "", true))...)
 	printRow("an unfenced request vs. the other gateway", b.cpu(unfenced, b.start(other, "", false))...)
 }
