@@ -2,7 +2,6 @@ package record
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"net/http"
 	"strings"
@@ -91,7 +90,7 @@ func (r *recording) leakSecrets(key string) {
 	lock := lease{Project: syncer, Key: "sync:" + key, Holder: "worker " + key, TTL: 600}
 
 	first := r.acquire(lock)
-	fenced := harness.Get("/page").With("X-Volcano-Fence", fmt.Sprintf("%s=%d", first.Key, first.Token))
+	fenced := first.fence(harness.Get("/page"))
 	r.send(c, fenced, http.StatusOK)
 	r.release(first, nil)
 

@@ -74,6 +74,7 @@ func record(t *testing.T, program string, s store) files {
 	r.holdLocks()
 	r.runJobs()
 	r.leakSecrets(leakedKey)
+	r.useLockedRoute()
 	r.leaveQueue()
 	r.hitLimits()
 	r.billStreams()
