@@ -36,6 +36,9 @@ type fault struct {
 	final bool
 }
 
+// failsOver reports whether another server takes over from the primary. A flood is final for other reasons.
+func (f fault) failsOver() bool { return f.final && !f.floods }
+
 // excuses returns the violations that docs/guarantees-locks.md allows for this fault.
 func (f fault) excuses(s setup) []history.Kind {
 	afterAnyLoss := []history.Kind{history.QuotaExceeded, history.RolledBack, history.StillTaken}

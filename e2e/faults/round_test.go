@@ -65,6 +65,9 @@ func runRound(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
 		t.Fatal("before the fault: not every gateway granted locks in time")
 	}
 	testkit.Eventually(t, "at least one holder has a lock", func() bool { return r.addHolders() > 0 })
+	if f.failsOver() {
+		r.fillPools()
+	}
 	granting := false
 	r.underLoad(func() {
 		defer r.statusChecker.watch(r.resting.Load)()
