@@ -45,6 +45,7 @@ type deployment struct {
 	// Each setup uses only some of these fields.
 	proxy    *redistest.Proxy // between gateways and store
 	links    []*relay.Link    // the same, with adjustable latency
+	address  *movingAddress   // the same, and resets old connections after a move
 	redis    *shard
 	postgres postgres
 }
@@ -121,7 +122,7 @@ type process struct {
 	started time.Time
 }
 
-// start runs the gateway with its default timeouts. Its log goes to a file, because a run can take hours.
+// start runs the gateway with its settings. Its log goes to a file, because a run can take hours.
 func (g *gateway) start() {
 	settings := harness.Settings{"GATEWAY_ADDR": g.address, "GATEWAY_ADMIN_ADDR": g.admin}
 	maps.Copy(settings, g.settings)
