@@ -17,6 +17,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/testkit"
@@ -183,6 +184,10 @@ func TestBufferBody_EndsAChunkedBodyAtTheLimit(t *testing.T) {
 
 	c.write(chunk("x"))
 	c.read(http.MethodPut).want(t, "one byte too many", "413")
+	const want = "refused: the request body is larger than 32MiB, the limit for a route that buffers bodies"
+	if got := auditlog.Result(g.lastEvent()); got != want {
+		t.Errorf("on a route without max_body, the event's result is %q, want %q", got, want)
+	}
 	g.wantNoConnection()
 }
 
