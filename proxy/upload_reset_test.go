@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// startUploadReader starts an API that responds only to a complete upload. It signals halfway after the first half of
-// the body, and sends ended the error with which its connection ends.
+// startUploadReader starts an API that responds only to a complete upload. It signals on halfway after reading half
+// of the body. When the connection ends, it sends the read error on ended.
 func startUploadReader(t *testing.T) (url string, halfway <-chan struct{}, ended <-chan error) {
 	t.Helper()
 	arrived, result := make(chan struct{}, 1), make(chan error, 1)
@@ -31,7 +31,7 @@ func startUploadReader(t *testing.T) (url string, halfway <-chan struct{}, ended
 	}), arrived, result
 }
 
-// Under gunicorn, Django and Flask take an orderly close for the end of the body, whatever its Content-Length says.
+// Under gunicorn, Django and Flask mistake an orderly close for the end of the body, regardless of Content-Length.
 func TestUpload_ResetsTheUpstreamConnectionUnlessComplete(t *testing.T) {
 	t.Parallel()
 	half := strings.Repeat("x", halfUpload)

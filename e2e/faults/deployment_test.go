@@ -45,7 +45,7 @@ type deployment struct {
 	// Each setup uses only some of these fields.
 	proxy    *redistest.Proxy // between gateways and store
 	links    []*relay.Link    // the same, with adjustable latency
-	address  *movingAddress   // the same, and resets old connections after a move
+	address  *movingAddress   // the same, but resets old connections after a move
 	redis    *shard
 	postgres postgres
 }

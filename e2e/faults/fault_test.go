@@ -36,7 +36,7 @@ type fault struct {
 	final bool
 }
 
-// failsOver reports whether another server takes over from the primary. A flood is final for other reasons.
+// failsOver reports whether another server takes over from the primary. Floods are final but don't fail over.
 func (f fault) failsOver() bool { return f.final && !f.floods }
 
 // excuses returns the violations that docs/guarantees-locks.md allows for this fault.

@@ -19,16 +19,16 @@ const (
 	postgresPoolSize = 5  // two connections for decisions and three for maintenance
 )
 
-// fillPools leaves each gateway with as many connections to the store's primary as it ever keeps. After a failover, it
-// has to get past all of them, so it may take longer to recover than a gateway that has just started.
+// fillPools makes each gateway open its maximum number of connections to the store's primary. After a failover, the
+// gateway has to discard all of them, so it may take longer to recover than one that has just started.
 //
-// Lock requests alone don't fill a pool, because they share a few batches. The console's page for a lock does, because
-// each request reads the lock's queue on a connection of its own.
+// Lock requests alone don't fill a pool, because they share a few batches. Requests for the console's lock page do,
+// because each one reads the lock's queue on its own connection.
 func (r *round) fillPools() {
 	began := time.Now()
 	for i, g := range r.gateways {
 		switch {
-		case g.binary != harness.Binary(): // another version may have other pools, pages and metrics
+		case g.binary != harness.Binary(): // another version may have different pools, pages and metrics
 		case r.redis != nil:
 			r.fillRedisPool(i)
 		default:
@@ -59,8 +59,8 @@ func (r *round) fillPostgresPools(gateway int) {
 	}
 
 	got := testkit.Await(postgresPoolSize, func() int {
-		// A gateway opens its second connection for decisions only if a request arrives while those of two other
-		// projects are waiting for their rows.
+		// A gateway opens its second connection for decisions only if a request arrives while requests for two other
+		// projects are waiting for row locks.
 		var blocked sync.WaitGroup
 		exec("BEGIN; SELECT FROM gateway_locks.projects WHERE id IN ('" + mainProject.String() + "', '" + otherProject.String() + "') ORDER BY id FOR UPDATE")
 		blocked.Go(func() { r.burst(gateway, mainProject, postgresPoolSize) })
@@ -76,12 +76,12 @@ func (r *round) fillPostgresPools(gateway int) {
 	}
 }
 
-// burst sends concurrent requests for the console's page for one of a project's locks.
+// burst sends concurrent requests for the console page of one of a project's locks.
 func (r *round) burst(gateway int, project uuid.UUID, size int) {
 	concurrently(size, func() { r.adminGet(gateway, "/projects/"+project.String()+"/locks/burst") })
 }
 
-// metric returns the value of a gateway's metric that has no labels.
+// metric returns the value of an unlabeled metric on a gateway.
 func (r *round) metric(gateway int, name string) (value int) {
 	poll(r.t, "gateway "+strconv.Itoa(gateway)+" reports "+name, func() bool {
 		_, rest, _ := strings.Cut(r.adminGet(gateway, "/metrics"), "\n"+name+" ")

@@ -27,8 +27,8 @@ func startShortPause(t *testing.T, d *deployment) {
 var shortPauseFaults = []fault{{name: "address-moved", inject: moveAddressWithResets, loses: unconfirmed, final: true}}
 
 // moveAddressWithResets points the primary's address at a lagging replica. The busy gateway soon uses up its old
-// connections and begins the recovery pause. The quiet one has only its periodic checks. If each old connection cost it
-// one of them, it would restore its leases after the pause had ended.
+// connections and begins the recovery pause. The quiet one sends only its periodic checks. If each old connection took
+// one check to discard, that gateway would restore its leases after the pause had ended.
 func moveAddressWithResets(r *round) {
 	const quiet, busy = 0, 1
 	next := r.redis.replicas[0]
@@ -36,9 +36,9 @@ func moveAddressWithResets(r *round) {
 	defer r.resting.Store(false)
 	r.sleep(2*time.Second, 3*time.Second) // let the workers finish
 	promoteWithoutNewLeases(r, next)
-	r.fillRedisPool(quiet) // again, because a timeout under load empties it
+	r.fillRedisPool(quiet) // again, because a timeout under load empties the pool
 
-	// A gateway also probes the store every ten seconds, which would help it to notice. Move between two probes.
+	// A gateway also probes the store every ten seconds, which could reveal the move, so move between probes.
 	testkit.Eventually(r.t, "no probe is due", func() bool {
 		sinceProbe := time.Since(r.gateways[quiet].process.Load().started) % (10 * time.Second)
 		return sinceProbe > 2*time.Second && sinceProbe < 7*time.Second
@@ -50,7 +50,7 @@ func moveAddressWithResets(r *round) {
 }
 
 // movingAddress is a proxy that behaves like a virtual IP address. After a move, old connections look healthy until the
-// client uses them. They are then reset, because the new machine doesn't know them.
+// client uses them. They are then reset, because the new machine doesn't recognize them.
 type movingAddress struct {
 	addr   string
 	server atomic.Pointer[string]

@@ -29,14 +29,14 @@ func TestFencing_OneWriteAtATime(t *testing.T) {
 		t.Fatalf("got the recipe\n%swant it to set buffer_body", recipe)
 	}
 
-	// The plan has another limit on the same route, which must not replace the recipe's.
+	// The plan sets a different limit on the same route, which must not replace the recipe's limit.
 	project := uuid.New()
 	const plan = "plans: {pro: {concurrent_requests: 10, routes: {/report: {requests_per_minute: 100000}}}}\n"
 	entry := fmt.Sprintf("projects: {%s: {plan: pro, concurrent_requests: 20}}\n", project)
 
 	for name, c := range map[string]struct {
 		policy       string
-		size         int // of the first write's body, in bytes
+		size         int // body size of the first write, in bytes
 		isRegistered bool
 	}{
 		"small body":            {policy: recipe, size: 10},
@@ -117,7 +117,7 @@ func startSlowAPI(t *testing.T) *slowAPI {
 	done := make(chan struct{})
 	api := &slowAPI{received: make(chan int64, 1), respond: sync.OnceFunc(func() { close(done) })}
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		size, _ := io.Copy(io.Discard, r.Body) // the size shows an incomplete body
+		size, _ := io.Copy(io.Discard, r.Body) // the size reveals an incomplete body
 		if r.URL.Path == "/report/slow" {
 			api.received <- size
 			<-done

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-func TestStrictestPolicy_DoesWhatThePageSays(t *testing.T) {
+func TestStrictestPolicy_WorksAsDocumented(t *testing.T) {
 	t.Parallel()
 	text := fixture.CodeBlocks(t, guideSection(t, "reference/lock-api.md", "The strictest policy"), "yaml")[0]
 	api := fixture.StartStaticAPI(t, http.StatusOK, "")
@@ -52,8 +52,8 @@ func TestStrictestPolicy_DoesWhatThePageSays(t *testing.T) {
 	})
 }
 
-// firstRefusedRenewal acquires a lock and renews it until that fails. It returns the refusal and its position among the
-// requests of its minute. It starts counting again when a new minute begins, so it never has to wait for one.
+// firstRefusedRenewal acquires a lock and renews it until that fails. It returns the refusal and its position among that
+// minute's requests. It restarts the count when a new minute begins, so it never has to wait for one.
 func firstRefusedRenewal(t *testing.T, holder *harness.Client) (number int, got harness.Response) {
 	t.Helper()
 	const ttl, maxMinutes = 3600, 5

@@ -23,8 +23,8 @@ routes:
   /jobs/{id}/*: {auth: service_role, lock: "job:{id}"}
 `
 
-// TestPreviousRelease_SharesLockedRoutes covers what 0.22.0 added: a route's lock. Each release must enforce it for
-// leases that the other one grants and ends, and the other one must be able to look up the refusals.
+// TestPreviousRelease_SharesLockedRoutes covers a route's lock field, which 0.22.0 added. Each release must enforce it
+// for leases that the other one grants and ends, and the other one must be able to look up the refusals.
 func TestPreviousRelease_SharesLockedRoutes(t *testing.T) {
 	t.Parallel()
 	for kind, store := range map[string]func(*testing.T) string{
