@@ -16,15 +16,15 @@ import (
 
 const burstSize = 6
 
-// burstGateway is a gateway that a burst has left with burstSize idle upstream connections.
+// burstGateway is a gateway with burstSize idle upstream connections left over from a burst.
 type burstGateway struct {
 	*gateway
 	accepted atomic.Int64 // connections that the upstream has accepted
 	burst    sync.WaitGroup
 }
 
-// startBurstGateway starts an upstream that closes a connection without responding if drops returns true. It passes
-// drops the connection's number, starting at 1.
+// startBurstGateway starts an upstream that closes a connection without responding if drops returns true. Connections
+// are numbered from 1.
 func startBurstGateway(t *testing.T, drops func(conn net.Conn, number int64, r *http.Request) bool) *burstGateway {
 	g := &burstGateway{}
 	g.gateway = startGateway(t, startRawUpstream(t, func(conn net.Conn) {
@@ -49,7 +49,7 @@ func startBurstGateway(t *testing.T, drops func(conn net.Conn, number int64, r *
 	return g
 }
 
-// sendBurst sends requests that need a connection each.
+// sendBurst sends concurrent requests that each need their own connection.
 func (g *burstGateway) sendBurst(requests int) {
 	g.burst.Add(requests)
 	var clients sync.WaitGroup
@@ -92,19 +92,32 @@ func TestReuse_LosesAtMostTwoRequestsWhenTheAddressMoves(t *testing.T) {
 	}
 }
 
-// Otherwise one client that keeps calling a broken endpoint would make all the others reconnect. If the endpoint leaves
+// One client that keeps calling a broken endpoint must not make all the others reconnect. If the endpoint leaves
 // part of the body unread, its close arrives as a reset.
 func TestReuse_KeepsOtherConnectionsWhenAHandlerCrashes(t *testing.T) {
 	t.Parallel()
 	for name, size := range bodySizes {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			g := startBurstGateway(t, func(_ net.Conn, _ int64, r *http.Request) bool { return r.URL.Path == "/crash" })
+			var together sync.WaitGroup
+			g := startBurstGateway(t, func(_ net.Conn, _ int64, r *http.Request) bool {
+				if r.URL.Path != "/crash" {
+					return false
+				}
+				together.Done()
+				together.Wait()
+				return true
+			})
 
-			const crashes = 2
-			for range crashes {
-				g.post("/crash", size).want(t, "the broken endpoint", "502")
-				g.get("/")
+			const crashes = 3
+			for _, concurrent := range []int{1, crashes - 1} {
+				together.Add(concurrent)
+				var clients sync.WaitGroup
+				for range concurrent {
+					clients.Go(func() { g.post("/crash", size).want(t, "the broken endpoint", "502") })
+				}
+				clients.Wait()
+				g.sendBurst(concurrent + 1) // other clients keep using the pool
 			}
 
 			g.sendBurst(burstSize - crashes)
