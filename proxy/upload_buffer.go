@@ -10,6 +10,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/transport/clientconn"
+	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
 // On a route with buffer_body, the gateway reads a large or chunked body into memory before it acquires any slots. It
@@ -32,15 +33,18 @@ func (x *exchange) bufferBody() (err error) {
 	if x.route, err = x.proxy.recheckAfterWait(x.client, x.record, x.route); err != nil {
 		return err
 	}
-	x.record.FencedAt = time.Time{} // however recent the last check is, it came before the end of the body
+	x.record.FencedAt = time.Time{} // force a new check, because the last one preceded the end of the body
 	return x.proxy.admission.CheckFence(x.client, x.record)
 }
 
 // receiveBody replaces the request's body with a copy in memory.
 func (x *exchange) receiveBody() error {
 	// Slow clients must not fill the listener, so they have the same limits as requests that are waiting for a slot.
-	if err := x.rejectionError(x.entry.Queue(x.route.share(), clientconn.PressureOn(x.clientConn))); err != nil {
-		return err
+	// A lock holder is exempt, or other clients' slow uploads could block its writes.
+	if !x.record.Has.Fence {
+		if err := x.rejectionError(x.entry.Queue(x.route.share(), clientconn.PressureOn(x.clientConn))); err != nil {
+			return err
+		}
 	}
 
 	// Save the headers, because fasthttp adds the trailers to them, and later checks must not see those.
@@ -92,13 +96,15 @@ func (u *upload) fill(buffer *bodyBuffer) error {
 }
 
 // isSendingBuffer reports whether a buffered body is on its way to an upstream that hasn't responded yet. The
-// supervisor ignores a client disconnect until that is over, so that the upstream isn't left with part of the body.
+// supervisor ignores a client disconnect during that time, so that the upstream isn't left with part of the body.
 func (x *exchange) isSendingBuffer() bool {
 	if !x.usesSlots.Load() { // the handler may still change the fields below
 		return false
 	}
-	isBufferedUpload := x.buffer != nil && x.kind == kindUpload
-	return isBufferedUpload && !x.sent.Load() && !x.streaming.Load()
+	if isBufferedUpload := x.buffer != nil && x.kind == kindUpload; !isBufferedUpload || x.streaming.Load() {
+		return false
+	}
+	return !x.sent.Load() || socket.HasUnsent(x.conn.Conn) // x.conn doesn't change once an upload has been sent
 }
 
 // page holds part of a buffered body. A transferBuffer is slightly larger, so Go would allocate 40 KiB for it.
@@ -114,13 +120,13 @@ type bodyBuffer struct {
 	total  *atomic.Int64 // bytes in the pages of all the gateway's buffers
 }
 
-// freeSpace returns the memory for the next part of the body. It fails if that takes another page and the gateway is
+// freeSpace returns the memory for the next part of the body. It fails if that requires another page and the gateway is
 // buffering too much. The first page is never refused, so small bodies always fit.
 func (b *bodyBuffer) freeSpace() ([]byte, error) {
 	if b.size == len(b.pages)*maxPart {
 		b.pages = append(b.pages, pagePool.Get().(*page)) //nolint:errcheck,forcetypeassert // the pool has nothing else
 		if b.total.Add(maxPart) > maxBufferedBytes && len(b.pages) > 1 {
-			b.release() // do it right away, or other uploads would fail too
+			b.release() // free the pages now so that other uploads don't fail too
 			return nil, errBuffersFull
 		}
 	}

@@ -44,7 +44,7 @@ var halfBody = strings.Repeat("x", halfUpload)
 
 func lengthOf(size int) string { return fmt.Sprint("Content-Length: ", size) }
 
-// bufferingGateway has bufferedRoutes. When the test ends, it checks that no memory is left in buffers.
+// bufferingGateway serves bufferedRoutes. When the test ends, it checks that no memory is left in buffers.
 type bufferingGateway struct {
 	*gateway
 	connections atomic.Int64 // connections that the API has accepted
@@ -146,7 +146,7 @@ func TestBufferBody_InterruptedUploadNeverReachesTheAPI(t *testing.T) {
 	}
 }
 
-func TestBufferBody_FrozenClientTimesOutAndCostsNothing(t *testing.T) {
+func TestBufferBody_StalledClientTimesOutAndCostsNothing(t *testing.T) {
 	t.Parallel()
 	g := startPricedGateway(t)
 	g.proxy.SetBodyIdleTimeout(shortTimeout)
@@ -191,7 +191,7 @@ func TestBufferBody_EndsAChunkedBodyAtTheLimit(t *testing.T) {
 	g.wantNoConnection()
 }
 
-func TestBufferBody_UsesNoSlotOrTimeoutWhileItArrives(t *testing.T) {
+func TestBufferBody_SlowUploadHoldsNoSlotAndOutlastsTimeout(t *testing.T) {
 	t.Parallel()
 	g := startBufferingGateway(t, echo, withCapacityOfOne)
 	slow := g.sendHalf("PUT /hurried")
@@ -270,6 +270,32 @@ func TestBufferBody_SendsEverythingOnceForwardingHasBegun(t *testing.T) {
 	}
 }
 
+// The gateway has written the whole body, but most of it is still in its socket. If it closed that socket, the API's next
+// write would cause a reset that discards the rest.
+func TestBufferBody_DisconnectWaitsForUnacknowledgedData(t *testing.T) {
+	t.Parallel()
+	const size = 1 << 20
+	begun, resume, received := make(chan struct{}), make(chan struct{}), make(chan int64, 1)
+	g := startBufferingGateway(t, func(w http.ResponseWriter, r *http.Request) {
+		close(begun)
+		<-resume
+		w.WriteHeader(http.StatusProcessing)
+		n, _ := io.Copy(io.Discard, r.Body)
+		received <- n
+	})
+
+	c := g.connect()
+	c.write(requestText("PUT /", lengthOf(size)) + strings.Repeat("x", size))
+	receive(t, begun, "the request")
+	_ = c.Close()
+	time.Sleep(3 * proxy.LongWait) // long enough for the supervisor to notice
+	close(resume)
+
+	if got := receive(t, received, "the end of the body"); got != size {
+		t.Errorf("after the client disconnected, the API got %d bytes, want all %d", got, size)
+	}
+}
+
 func TestBufferBody_DisconnectCancelsARequestThatWasSent(t *testing.T) {
 	t.Parallel()
 	for _, body := range []string{"small", halfBody} {
@@ -331,7 +357,7 @@ func TestBufferBody_SmallBodyAfter100ContinueIsCheckedAgain(t *testing.T) {
 	g.wantNoConnection()
 }
 
-func TestBufferBody_ReachesTheSecondInstanceWhole(t *testing.T) {
+func TestBufferBody_ReachesTheSecondInstanceIntact(t *testing.T) {
 	t.Parallel()
 	for _, body := range []string{"small", strings.Repeat(rand.Text(), 10_000)} {
 		down, up := "http://"+redistest.FreeAddr(t), startUpstream(t, echo)
@@ -384,7 +410,7 @@ func TestBufferBody_FullMemoryRefusesOnlyLargeBufferedBodies(t *testing.T) {
 	g.do(requestText("PUT /", lengthOf(len(large)))+large).want(t, "a body that fits in the freed memory", large)
 }
 
-func TestBufferBody_APIThatDoesNotReadTheBody(t *testing.T) {
+func TestBufferBody_FreesMemoryIfAPIDoesNotReadTheBody(t *testing.T) {
 	t.Parallel()
 	const size = limitdef.MaxBufferedBody
 	g := startBufferingGateway(t, func(w http.ResponseWriter, r *http.Request) {
@@ -400,7 +426,7 @@ func TestBufferBody_APIThatDoesNotReadTheBody(t *testing.T) {
 	}
 }
 
-func TestBufferBody_SlowUploadsLeaveAQuarterOfTheListener(t *testing.T) {
+func TestBufferBody_SlowUploadsLeaveAQuarterOfConnectionsFree(t *testing.T) {
 	t.Parallel()
 	g := startHungGateway(t)
 	g.setPolicy(bufferedRoutes)
@@ -413,4 +439,8 @@ func TestBufferBody_SlowUploadsLeaveAQuarterOfTheListener(t *testing.T) {
 
 	g.do(slow).wantUnsent(t, "an upload beyond three quarters")
 	g.fillTo(1, requestText("GET /"))
+
+	g.store.decide = lease(12, time.Minute)
+	g.connect().write(requestText("PUT /report", bearerOf(t, auth.ServiceRole), "X-Volcano-Fence: report=12", lengthOf(halfUpload)) + "x")
+	g.awaitPages(maxWithQueuing + 1) // a lock holder's upload is still accepted
 }
