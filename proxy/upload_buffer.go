@@ -40,7 +40,7 @@ func (x *exchange) bufferBody() (err error) {
 // receiveBody replaces the request's body with a copy in memory.
 func (x *exchange) receiveBody() error {
 	// Slow clients must not fill the listener, so they have the same limits as requests that are waiting for a slot.
-	// A lock holder is exempt, or other clients' slow uploads could block its writes.
+	// A lock holder is exempt, because other clients' slow uploads could otherwise block its writes.
 	if !x.record.Has.Fence {
 		if err := x.rejectionError(x.entry.Queue(x.route.share(), clientconn.PressureOn(x.clientConn))); err != nil {
 			return err

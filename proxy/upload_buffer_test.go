@@ -270,8 +270,8 @@ func TestBufferBody_SendsEverythingOnceForwardingHasBegun(t *testing.T) {
 	}
 }
 
-// The gateway has written the whole body, but most of it is still in its socket. If it closed that socket, the API's next
-// write would cause a reset that discards the rest.
+// The gateway has written the whole body, but most of it is still in the send buffer. If the gateway closed the socket,
+// the API's next write would cause a reset and discard the rest.
 func TestBufferBody_DisconnectWaitsForUnacknowledgedData(t *testing.T) {
 	t.Parallel()
 	const size = 1 << 20
