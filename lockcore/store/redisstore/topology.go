@@ -59,20 +59,35 @@ func probes(yield func(uuid.UUID) bool) {
 // probesAt yields the probe projects that hash to the primary at addr, along with that primary's client. The order is
 // the same on every gateway.
 func (s *Store) probesAt(ctx context.Context, addr string) iter.Seq2[uuid.UUID, *redis.Client] {
-	return func(yield func(uuid.UUID, *redis.Client) bool) {
-		if only, ok := s.client.(*redis.Client); ok {
-			yield(uuid.Nil, only)
-			return
-		}
+	if only, ok := s.client.(*redis.Client); ok {
+		return func(yield func(uuid.UUID, *redis.Client) bool) { yield(uuid.Nil, only) }
+	}
+	return clusterProbesAt(addr, func(project uuid.UUID) (*redis.Client, error) { return s.serverOf(ctx, project) })
+}
 
+// clusterProbesAt implements probesAt for a cluster whose cached topology may change at any time.
+//
+// After a failover, a redirect can point to the promoted primary before the cached topology lists it as one. If the
+// topology is refreshed partway through a scan, the first match may not be the primary's first slot, which holds its
+// epoch. The gateway would then treat the primary as newly added and restore nothing. To avoid this, the scan restarts
+// after its first match.
+func clusterProbesAt(addr string, serverOf func(uuid.UUID) (*redis.Client, error)) iter.Seq2[uuid.UUID, *redis.Client] {
+	scan := func(yield func(uuid.UUID, *redis.Client) bool) {
 		for project := range probes {
-			server, err := s.serverOf(ctx, project)
+			server, err := serverOf(project)
 			if err != nil {
 				return
 			}
 			if server.Options().Addr == addr && !yield(project, server) {
 				return
 			}
+		}
+	}
+
+	return func(yield func(uuid.UUID, *redis.Client) bool) {
+		for range scan { // a match means that the cached topology now lists the primary
+			scan(yield)
+			return
 		}
 	}
 }
