@@ -101,7 +101,9 @@ func (x *exchange) isSendingBuffer() bool {
 	if !x.usesSlots.Load() { // the handler may still change the fields below
 		return false
 	}
-	if isBufferedUpload := x.buffer != nil && x.kind == kindUpload; !isBufferedUpload || x.streaming.Load() {
+
+	isBufferedUpload := x.buffer != nil && x.kind == kindUpload
+	if !isBufferedUpload || x.streaming.Load() {
 		return false
 	}
 	return !x.sent.Load() || socket.HasUnsent(x.conn.Conn) // x.conn doesn't change once an upload has been sent
