@@ -14,7 +14,7 @@ import (
 // and this interval leaves time to reconnect and read it.
 const probeInterval = 5 * time.Second
 
-var errOtherRegistry = errors.New("its database now has another registry, whose first change differs; " +
+var errOtherRegistry = errors.New("its database now holds a different registry (the first change doesn't match); " +
 	"correct the database or GATEWAY_REGISTRY; to use that registry instead, " + blockBeforeRestart)
 
 // positions returns the changes that a query selects, as a set.
@@ -59,7 +59,7 @@ func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err err
 	has, err := r.positions(ctx, changes.Query{Numbers: []int64{1, r.state.last.Number}, Follows: true, Commits: true})
 	switch {
 	case err != nil:
-		return false, fmt.Errorf("its server is missing the last change, and can't commit; if it's a former primary, stop it (%w)", err)
+		return false, fmt.Errorf("its server is missing the last change and can't commit; if it's a former primary, stop it (%w)", err)
 	case has[r.state.last]:
 		return false, nil
 	case len(has) == 0:
@@ -106,5 +106,5 @@ func (r *Registry) reconnectLagging(appendErr error) error {
 	} else {
 		r.storage.Reconnect(changes.Readers)
 	}
-	return notApplied(errors.New("the gateway reads from one server and writes to another; it's connecting again"))
+	return notApplied(errors.New("the gateway was reading from one database server and writing to another; it's reconnecting"))
 }

@@ -114,12 +114,12 @@ func (i *importer) add(id uuid.UUID) error {
 func (i *importer) addRevocations(id uuid.UUID, existing *project) error {
 	inFile := i.file.file.Project(id)
 	if inFile.HidesRevokedIDs() {
-		return errors.New("an item of revoked_keys has both a key and other text, which may be an id or a secret; write only ids")
+		return errors.New("an item in revoked_keys contains a key along with other text, which may be an id or a secret; list only ids")
 	}
 
 	for _, keyID := range slices.Compact(inFile.RevokedIDs()) {
 		if keyID == "" || !utf8.ValidString(keyID) || strings.ContainsRune(keyID, 0) {
-			return fmt.Errorf("a database can't store the revoked id %.100q; correct it, or revoke the key by replacing the secret", keyID)
+			return fmt.Errorf("the revoked id %.100q can't be stored in a database; correct it, or revoke the key by replacing the secret", keyID)
 		}
 		if err := i.checkRevokedItem(keyID); err != nil {
 			return err

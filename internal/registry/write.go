@@ -102,7 +102,7 @@ func (r *Registry) writeSerially(ctx context.Context, author Author, decide func
 	return errBusy
 }
 
-var errBusy = notApplied(errors.New("other changes of the registry took too long"))
+var errBusy = notApplied(errors.New("other changes to the registry took too long"))
 
 func notApplied(cause error) error { return fmt.Errorf("%w, because %w", changes.ErrNotApplied, cause) }
 

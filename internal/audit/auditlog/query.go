@@ -76,7 +76,7 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	case values.Has("lock") && q.ProjectID == "":
 		return q, errors.New("lock needs a project, because each project has its own locks")
 	case !q.Until.IsZero() && !q.Since.Before(q.Until):
-		return q, errors.New("until must be later than since; it isn't included, so for one day, give the next day")
+		return q, errors.New("until must be later than since; until is exclusive, so to search a single day, set it to the next day")
 	case !slices.ContainsFunc(Filters, values.Has) && !values.Has("class"):
 		return q, errors.New("it needs at least one of " + strings.Join(Filters, ", "))
 	}
@@ -135,7 +135,7 @@ func parseCursor(text string) (p audit.Position, err error) {
 		return p, nil
 	}
 	if _, err := fmt.Sscanf(text, "%x.%x", &p.UnixNano, &p.Checksum); err != nil || FormatCursor(p) != text {
-		return p, errors.New("the value of the header " + headerCursor)
+		return p, errors.New("the value of the " + headerCursor + " header")
 	}
 	return p, nil
 }

@@ -172,10 +172,11 @@ func trafficLosses(incomplete string, expired time.Time, isShared bool) (sentenc
 		sentences = append(sentences, "The history is missing events in this time range. "+incomplete+" "+report.UseTheLog)
 	}
 	if !expired.IsZero() {
-		sentences = append(sentences, "The history has removed the events before "+timeText(expired)+", because of their age. "+report.UseTheLog)
+		sentences = append(sentences, "Events before "+timeText(expired)+" have expired from the history. "+report.UseTheLog)
 	}
 	if !isShared {
-		sentences = append(sentences, "The history is only this gateway's memory, so it's missing the events of other gateways, and those before its start. "+report.UseTheLog)
+		sentences = append(sentences, "The history is only in this gateway's memory, "+
+			"so it's missing events from other gateways and from before this one started. "+report.UseTheLog)
 	}
 	return sentences
 }

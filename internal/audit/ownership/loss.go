@@ -72,7 +72,7 @@ func TryExplain(ctx context.Context, source Source, refusal *audit.Entry) (text 
 		text += " " + skipped
 	}
 	if err != nil {
-		text = "The lock's events can't be searched for the end of the lease: " + strings.TrimSuffix(err.Error(), ".") + "."
+		text = "The lock's events couldn't be searched to find out how the lease ended: " + strings.TrimSuffix(err.Error(), ".") + "."
 	}
 	return mask.Name(text), err == nil // events from 0.16.0 and earlier aren't masked
 }

@@ -191,17 +191,18 @@ func (b *Builder) caveats(source Source, unknownIsVague bool) (all []string) {
 
 	omits := b.matcher.omits(source)
 	addIf(source.OmitsAll, "%s", omits)
-	addIf(omits != "" && !source.OmitsAll, "%s Until then, there are only counts of errors, and no latencies, shares or peaks.", omits)
+	addIf(omits != "" && !source.OmitsAll, "%s Until then, reports show only error counts, without latencies, percentages or peaks.", omits)
 	all = append(all, b.matcher.successes.caveats(source)...)
 	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", humanize.Quantity(b.sampled, "request"), UseTheLog)
 	all = slices.Concat(all, source.Losses)
 
 	addIf(b.unfiltered > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", humanize.Quantity(b.unfiltered, "request"))
 	addIf(b.unfilteredStreams > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", humanize.Quantity(b.unfilteredStreams, "stream"))
-	addIf(b.disconnected > 0, "In a flood, the client disconnected during %s. The summaries have no times, so these may have failed too.", humanize.Quantity(b.disconnected, "request"))
+	addIf(b.disconnected > 0, "During a flood, %s ended with a client disconnect. "+
+		"Flood summaries don't record durations, so these may have been failures too.", humanize.Quantity(b.disconnected, "request"))
 	addIf(b.matcher.withoutPlan > 0, "%s", b.matcher.withoutPlanText())
 	addIf(b.rows[furtherRows] != nil, "There are too many rows, so the rest are grouped under %s. Add a filter.", furtherRows.Name)
-	addIf(b.isChartTruncated, "There are too many minutes, so the charts leave some out. Choose a shorter time range.")
-	addIf(unknownIsVague, "There are too many unknown paths, so %s may have errors of known endpoints. Add a filter.", unknownPaths.Name)
+	addIf(b.isChartTruncated, "The time range is too long for the charts to show every minute. Choose a shorter one.")
+	addIf(unknownIsVague, "There are too many unknown paths, so %s may include errors from known endpoints. Add a filter.", unknownPaths.Name)
 	return all
 }

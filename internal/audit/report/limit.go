@@ -50,7 +50,7 @@ func ParseLimit(text string, onRoute bool) (Limit, error) {
 		if limitdef.OnRoute(field).IsLevel() {
 			choices += "; limits on credits and on concurrent requests can't be tested"
 		} else if strings.HasSuffix(field, "_per_day") || strings.HasSuffix(field, "_per_month") {
-			choices += "; for a route's day, add --route, and for a project's day or month, see gateway usage"
+			choices += "; to test a route's daily limit, add --route; for a project's daily or monthly quota, see gateway usage"
 		} else if mistake := limitdef.Mistake(field, true); mistake != "" {
 			choices += "; " + mistake
 		}

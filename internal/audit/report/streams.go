@@ -112,7 +112,7 @@ func (r *Report) streamTable(all []Row, order Order, limit int) *StreamTable {
 
 	t := &StreamTable{Note: "Durations are measured from the arrival of the request."}
 	if !r.hasSuccesses {
-		t.Note = "These are only the recorded streams, such as those that were cut off."
+		t.Note = "Only recorded streams are included, such as those that were cut off."
 	}
 	for _, row := range all {
 		if row.Streams.Count > 0 {

@@ -59,7 +59,7 @@ func (s *successes) note(e *audit.Entry) {
 func (s *successes) noteFirstLine(e *audit.Entry) { s.isStrict = s.isStrict || s.span.Matches(e) }
 
 const onlyCustomers = "The files contain only customers' successful requests, as GATEWAY_AUDIT_STRICT writes them. Unless GATEWAY_AUDIT_FORWARDED " +
-	"was all, the figures exclude those without a credential or with an anon key."
+	"was set to all, the figures exclude successful requests without a credential or with an anon key."
 
 // caveats warns about parts of the time range that have no successful requests. Either every request failed then, or
 // successes weren't being recorded.
@@ -68,13 +68,14 @@ func (s *successes) caveats(source Source) (all []string) {
 	case !source.IsFiles, !s.hasAny, s.all.isEmpty():
 		return nil
 	case s.succeeded.isEmpty():
-		return []string{"The files have successes only outside this time range. The figures are right only if GATEWAY_AUDIT_FORWARDED was all during it."}
+		return []string{"All successful requests in the files are outside this time range. " +
+			"The figures are accurate only if GATEWAY_AUDIT_FORWARDED was set to all during the range."}
 	case s.isStrict && !s.hasAnonymous:
 		all = append(all, onlyCustomers)
 	}
 
-	const format = "The time range %s with %s of only errors. Either that was an outage, or GATEWAY_AUDIT_FORWARDED wasn't all then, " +
-		"and the figures exclude its successes. To leave it out, use %s %s"
+	const format = "The time range %s with %s of only errors. Either that was an outage, or GATEWAY_AUDIT_FORWARDED wasn't set to all " +
+		"and the figures exclude that period's successful requests. To leave the period out, use %s %s"
 	addIfLong := func(side string, length time.Duration, flag string, at time.Time) {
 		if length >= onlyErrorsFor {
 			all = append(all, fmt.Sprintf(format, side, humanize.Quantity(int64(length/time.Minute), "minute"), flag, at.UTC().Format(time.RFC3339)))

@@ -25,14 +25,14 @@ func (r Reason) Advice() string {
 	case InvalidNumber:
 		return "a number in a cost field or a cost header was ignored; the API has to send a whole number from 0 to 1000000000"
 	case LoweredNumber:
-		return "a stream reported a number and later a lower one, and the higher one was billed; have the API send only true totals, " +
-			"or sell another endpoint"
+		return "a stream reported a total and then lowered it, and the higher total was billed; have the API send only actual totals, " +
+			"or offer customers a different endpoint"
 	case ClosedByAPI:
-		return "the API aborted a response; check the API's log, and its own timeouts"
+		return "the API aborted a response; check the API's log and timeout settings"
 	case Timeout:
 		return "a stream didn't end in time after its client disconnected; raise the route's timeout"
 	case TooManyAbandoned:
-		return "too many streams had lost their clients to read them all to their end; set concurrent_requests, " +
+		return "so many clients disconnected that the gateway couldn't finish reading all their streams; set concurrent_requests, " +
 			"or have the API send a running total"
 	case Revocation, Shutdown:
 	}

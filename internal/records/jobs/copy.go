@@ -29,7 +29,7 @@ func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
 		return parse(old).with(parts[key]).encode()
 	})
 	if err == nil && len(refused) > 0 {
-		return fmt.Errorf("the target has no capacity to watch %d of the jobs: remove retired ones there with gateway jobs forget", len(refused))
+		return fmt.Errorf("the target is at its job limit, so it can't watch %d of the jobs; remove retired ones there with gateway jobs forget", len(refused))
 	}
 	return err
 }

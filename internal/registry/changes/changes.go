@@ -77,11 +77,11 @@ var ErrMissingChange = errors.New("its server is missing the last change; if tha
 
 // Errors returned by [Storage.Append]. After any other error, the changes may or may not have been stored.
 var (
-	ErrBehind     = errors.New("the registry has changed meanwhile") // nothing was stored
+	ErrBehind     = errors.New("the registry changed in the meantime") // nothing was stored
 	ErrNotApplied = errors.New("the change was not applied")
 
 	// ErrOlder wraps ErrBehind. It means that the table hasn't grown but is missing the caller's last change.
-	ErrOlder = fmt.Errorf("%w, and has lost a change", ErrBehind)
+	ErrOlder = fmt.Errorf("%w and lost a change", ErrBehind)
 )
 
 // CheckLast compares the last change that the caller of Append expects with the one found in the table. It returns nil
