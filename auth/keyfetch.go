@@ -28,7 +28,7 @@ func ParseKeyURL(address string) (*url.URL, error) {
 	u, err := url.Parse(address)
 	switch {
 	case err != nil || (u.Scheme != "https" && u.Scheme != "http") || u.Hostname() == "":
-		return nil, errors.New("not the URL of a key set; use https://HOST/PATH")
+		return nil, errors.New("not a key set URL; use https://HOST/PATH")
 	case u.Scheme == "http" && !isLoopback(u.Hostname()):
 		return nil, errors.New("not safe: anyone on the network path could replace the keys; " +
 			"use https:// (http:// is only for localhost and loopback addresses)")

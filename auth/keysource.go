@@ -87,7 +87,8 @@ func (s keySource) discover(ctx context.Context, client *http.Client, from *url.
 		return nil, errors.New("the response is not an OpenID configuration; check the issuer, or add jwks_url")
 	}
 	if configuration.Issuer != s.issuer {
-		return nil, fmt.Errorf("the provider identifies itself as %.200q; the issuer must be exactly the iss of its tokens", configuration.Issuer)
+		return nil, fmt.Errorf("the provider identifies itself as %.200q; "+
+			"the issuer must exactly match the iss claim in its tokens", configuration.Issuer)
 	}
 
 	keySet, err := ParseKeyURL(configuration.KeySet)

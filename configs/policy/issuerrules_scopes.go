@@ -22,7 +22,7 @@ func (p *parser) checkScopes(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 		both, isPossible := ruleForBoth(first, rule)
 		if isPossible && !slices.ContainsFunc(earlier[:i], func(other auth.IssuerRule) bool { return shadows(other, both) }) {
 			p.warnf(rule.Line, "a token that also has the scopes of the rule on line %d gets only that rule's permissions, "+
-				"because the first matching rule decides; add this rule above that one: %s", first.Line, formatRule(both))
+				"because the first matching rule wins; add the following rule above that one: %s", first.Line, formatRule(both))
 			return
 		}
 	}

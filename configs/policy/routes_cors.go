@@ -72,7 +72,7 @@ func (p *parser) origin(n *yaml.Node, c *CORS) string {
 	case err != nil:
 		p.errorf(n.Line, "%w", err)
 	case pattern.IsPublic():
-		p.warnf(n.Line, "anyone can get a site that matches %.100s; list your own sites instead", n.Value)
+		p.warnf(n.Line, "anyone can host a site that matches %.100s; list your own sites instead", n.Value)
 	}
 	c.patterns = append(c.patterns, pattern)
 	return n.Value

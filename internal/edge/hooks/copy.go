@@ -140,7 +140,7 @@ func headersIn(lines []byte) iter.Seq2[[]byte, []byte] {
 	}
 }
 
-var errHeadOnly = errors.New("hooks get only the head of a request")
+var errHeadOnly = errors.New("hooks can't read the request body")
 
 // absentBody stands in for the request body and records whether a hook tried to read it.
 type absentBody struct{ wasRead bool }

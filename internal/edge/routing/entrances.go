@@ -63,7 +63,7 @@ func (t *Table) otherEntrance(r *Route, byHost map[string][]entrance) string {
 
 			direct, around := own.sentAs(shared), other.sentAs(shared)
 			if !strings.EqualFold(direct.Path(), around.Path()) && t.guards(r, direct.Path()) && t.leadsTo(around.Path(), other.route.Base) {
-				return fmt.Sprintf("a client could get around it by sending %s as %s, because %s leads to the same path at the upstream; "+
+				return fmt.Sprintf("a client could bypass this route by sending %s as %s, because %s leads to the same path at the upstream; "+
 					"deny one of the two prefixes, or give them different paths at the upstream",
 					displayPath(direct.Path()), displayPath(around.Path()), other.route.Name())
 			}

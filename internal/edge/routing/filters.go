@@ -28,7 +28,8 @@ func (t *Table) droppedFiltersWarning(r *Route) *Warning {
 	if pattern == nil {
 		return nil
 	}
-	return &Warning{r, fmt.Sprintf("takes requests for %s from %s, but doesn't inherit its filters, because that is a pattern; add filters: [%s]",
+	return &Warning{r, fmt.Sprintf("handles %s instead of %s, but doesn't inherit its filters, because that route has a method or a wildcard; "+
+		"add filters: [%s]",
 		displayPath(path), pattern.Name(), strings.Join(pattern.FiltersBeyond(r.Filters.Value), ", "))}
 }
 

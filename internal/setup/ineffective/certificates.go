@@ -15,7 +15,7 @@ func (f *finder) certificates() {
 		return
 	}
 
-	const unshared = "GATEWAY_DOMAINS: %s, so gateways can't share certificates, or respond to each other's challenges; %s"
+	const unshared = "GATEWAY_DOMAINS: %s, so gateways can't share certificates or respond to each other's challenges; %s"
 	switch {
 	case f.Store.Scheme == configs.SchemeBolt:
 	case len(f.Secrets) == 0:

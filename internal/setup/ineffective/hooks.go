@@ -23,11 +23,11 @@ func Hooks(s configs.Settings, p *policy.Policy, filters []string, findsCredenti
 
 	for _, name := range filters {
 		if !slices.ContainsFunc(forwarding, func(r *routing.Route) bool { return slices.Contains(r.Filters.Value, name) }) {
-			f.warn(fmt.Sprintf("filter %q of this program", name), "no route that forwards requests uses it; add it to the filters of a route")
+			f.warn(fmt.Sprintf("filter %q of this program", name), "it isn't used by any route that forwards requests; add it to a route's filters")
 		}
 	}
 	if findsCredentials && !slices.ContainsFunc(forwarding, authenticates) {
-		f.warn("FindCredential", "no route that forwards requests reads a credential; check the upstream and the auth of the routes")
+		f.warn("FindCredential", "no forwarded request is authenticated; check each route's upstream and auth")
 	}
 	return f.warnings
 }
@@ -47,7 +47,7 @@ func forwardingRoutes(s configs.Settings, p *policy.Policy) []*routing.Route {
 func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
 	advice := "add it to the program's Filters, or correct the name"
 	if len(filters) == 0 {
-		advice = "only a Go program with hooks has filters, so run that, or remove the field, which forwards these requests without the filter's checks"
+		advice = "run the Go program that defines the filter, or remove the field to forward these requests without the filter's checks"
 	}
 
 	known := slices.Clone(filters)
@@ -55,7 +55,7 @@ func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
 		for _, name := range r.FiltersBeyond(known) {
 			known = append(known, name)
 			f.warnings = append(f.warnings, f.policy.Warning(r.Line, "routes."+r.Prefix,
-				fmt.Sprintf("this program has no filter %s, so the requests of all routes with it get 500; %s", name, advice)))
+				fmt.Sprintf("this program has no filter %s, so requests to every route that uses it get 500; %s", name, advice)))
 		}
 	}
 	f.truncate(0, "routes")
@@ -69,6 +69,7 @@ func (f *finder) filters(r *routing.Route, forwarding []*routing.Route) {
 	}
 
 	if !slices.ContainsFunc(forwarding, func(other *routing.Route) bool { return len(r.FiltersBeyond(other.Filters.Value)) == 0 }) {
-		f.warnAt(r.Line, "filters of route "+r.Prefix, "no route with these filters forwards requests; if the route stays closed, remove its filters")
+		f.warnAt(r.Line, "filters of route "+r.Prefix, "no route with these filters forwards requests; "+
+			"if the route should stay closed, remove its filters")
 	}
 }

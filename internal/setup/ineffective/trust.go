@@ -13,7 +13,7 @@ import (
 // forwardedHeaders lists the headers that are accepted from a trusted proxy even if they aren't in
 // GATEWAY_TRUSTED_HEADERS. The risk field describes what a client can do if the proxy doesn't overwrite the header.
 var forwardedHeaders = []struct{ name, risk string }{
-	{"X-Forwarded-For", "choose its address, and evade its limit"},
+	{"X-Forwarded-For", "forge its address and evade its limit"},
 	{"X-Forwarded-Proto", "choose the scheme that the API sees"},
 	{"X-Forwarded-Host", "choose the host that the API sees"},
 }
@@ -28,16 +28,16 @@ func (f *finder) trust() {
 	case hasProxies && hasHeaders:
 		f.forwardedHeaders()
 	case hasProxies:
-		f.warnAboutHeaders("not set, so clients can send the API headers like X-Real-IP and X-Forwarded-User through a trusted proxy; " +
-			"list the headers that it sets, like X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host")
+		f.warnAboutHeaders("not set, so clients can pass forged headers like X-Real-IP and X-Forwarded-User to the API through a trusted proxy; " +
+			"list the headers that the proxy sets, like X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host")
 	case trustsAHeader: // entries starting with "-" only strip a header, which works without a proxy
-		f.warnAboutHeaders("no proxy is trusted, so these headers never reach the API; set GATEWAY_TRUSTED_PROXIES, " +
-			"or put a minus before each header that should only be removed")
+		f.warnAboutHeaders("no proxy is trusted, so these headers never reach the API; " +
+			"set GATEWAY_TRUSTED_PROXIES, or put a minus sign before each header that should only be removed")
 	}
 
 	isRealIP := func(name string) bool { return strings.EqualFold(name, "X-Real-IP") }
 	if f.policy.SendsRealIP() && slices.ContainsFunc(f.TrustedHeaders, isRealIP) {
-		f.warnAboutHeaders("has X-Real-IP together with the policy's send_real_ip, so a proxy's own header never reaches the API; " +
+		f.warnAboutHeaders("lists X-Real-IP, but the policy sets send_real_ip, so the proxy's own header never reaches the API; " +
 			"remove send_real_ip, or list only the other headers that the proxy sets, like X-Forwarded-For")
 	}
 }
@@ -48,15 +48,15 @@ func (f *finder) forwardedHeaders() {
 	for _, header := range forwardedHeaders {
 		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })
 		if !isListed && clientconn.TrustsHeader(f.TrustedHeaders, header.name) {
-			f.warnAboutHeaders(fmt.Sprintf("%s is missing, but the gateway trusts it, so a visitor may be able to %s; "+
-				"add %[1]s if the proxy sets it, and otherwise -%[1]s", header.name, header.risk))
+			f.warnAboutHeaders(fmt.Sprintf("%s isn't listed but is trusted by default, so a client may be able to %s; "+
+				"add %[1]s if the proxy sets it, or -%[1]s if it doesn't", header.name, header.risk))
 		}
 	}
 
 	limitsCallers := f.setsLimit(func(l limitdef.Limit) bool { return l.Owner == limitdef.Caller || l.Owner == limitdef.Address })
 	if limitsCallers && !clientconn.TrustsHeader(f.TrustedHeaders, "X-Forwarded-For") {
-		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller or IP address; " +
-			"configure the proxy to set X-Forwarded-For, and remove the minus")
+		f.warnAboutHeaders("has -X-Forwarded-For, so all anonymous clients appear to have the proxy's address and share one per-caller or per-IP " +
+			"limit; configure the proxy to set X-Forwarded-For, then remove the minus sign")
 	}
 }
 

@@ -18,7 +18,7 @@ func (f *finder) openByDefault(routes []*routing.Route) {
 		return
 	}
 
-	const why = "a client can avoid all limits by sending no credential, because auth is optional by default; "
+	const why = "a client can bypass all limits by sending no credential, because auth is optional by default; "
 	before := len(f.warnings)
 	for _, r := range routes {
 		switch {

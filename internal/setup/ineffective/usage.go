@@ -9,7 +9,7 @@ import (
 func UsageInMemory(p *policy.Policy) (warnings []string) {
 	for _, name := range limitdef.UsageQuotas {
 		if p.Sets(name) {
-			warnings = append(warnings, p.Warning(p.Line(name), name, "each gateway counts separately, and a restart refills the quota, "+
+			warnings = append(warnings, p.Warning(p.Line(name), name, "each gateway counts separately, and a restart resets the quota, "+
 				"because usage is kept in memory; keep the audit history in the store, or in Redis or PostgreSQL (GATEWAY_AUDIT_HISTORY)"))
 		}
 	}

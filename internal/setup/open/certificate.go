@@ -46,6 +46,6 @@ func CertificateWarnings(c *configs.Certificate) []string {
 	if left := time.Until(leaf.NotAfter); left <= 0 || left >= threshold {
 		return nil
 	}
-	return []string{fmt.Sprintf("GATEWAY_TLS_CERT: expires at %s UTC; renew the files in GATEWAY_TLS_CERT and GATEWAY_TLS_KEY, "+
-		"which needs no restart", leaf.NotAfter.UTC().Format(time.DateTime))}
+	return []string{fmt.Sprintf("GATEWAY_TLS_CERT: expires at %s UTC; "+
+		"renew the files in GATEWAY_TLS_CERT and GATEWAY_TLS_KEY (no restart is needed)", leaf.NotAfter.UTC().Format(time.DateTime))}
 }

@@ -16,7 +16,7 @@ import (
 func Warnings(role auth.Kind, permissions []string) (warnings []string) {
 	const manage = "locks.manage"
 	if role != auth.ServiceRole && slices.Contains(permissions, manage) {
-		warnings = append(warnings, "only the role service_role can use locks")
+		warnings = append(warnings, "only service_role can use locks")
 	}
 
 	for _, permission := range permissions {
