@@ -36,7 +36,7 @@ func TestPostgres_StatusReportsProjectWithLockedRow(t *testing.T) {
 	if !strings.Contains(notices, project.String()) || strings.Contains(notices, "store_unavailable") {
 		t.Errorf("got notices %s, want them to name project %s and report no outage", notices, project)
 	}
-	if log := g.Stderr.String(); !strings.Contains(log, "another session has locked a row") {
+	if log := g.Stderr.String(); !strings.Contains(log, "another session has locked one of this project's rows") {
 		t.Errorf("the service log doesn't name the cause:\n%s", log)
 	}
 }

@@ -113,7 +113,7 @@ func TestExpiredReservation_WarnsInStatus(t *testing.T) {
 	})
 
 	r.as(auth.Grant{Kind: auth.ServiceRole}).send(http.StatusTeapot, "GET /", "")
-	r.awaitStatusWarning("have expired before this gateway could renew them; check Redis")
+	r.awaitStatusWarning("in-flight requests expired before this gateway could renew them; check Redis")
 }
 
 func TestRateLimitStore_ReportsUncountedCallersWhenFull(t *testing.T) {

@@ -15,7 +15,7 @@ func (g *Gateway) watchMounts() {
 // replaced on the host.
 func (g *Gateway) mountProblems() (all []health.Problem) {
 	for _, source := range g.mounts.Stale() {
-		all = append(all, health.MountStale.About(source.Setting, source.Path+" is mounted on its own, and still has the old content"))
+		all = append(all, health.MountStale.About(source.Setting, source.Path+" is mounted as a single file and still has the old content"))
 	}
 	return all
 }

@@ -69,7 +69,7 @@ func wantLateRequestDrained(t *testing.T, api string, shutdownTimeout time.Durat
 	must(t, response.Body.Close())
 
 	stop()
-	testkit.Eventually(t, "shutdown begins", func() bool { return log.Count("finishing requests in flight") > 0 })
+	testkit.Eventually(t, "shutdown begins", func() bool { return log.Count("finishing in-flight requests") > 0 })
 	fmt.Fprint(conn, "\r\n")
 
 	must(t, <-served)

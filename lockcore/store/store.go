@@ -108,11 +108,11 @@ var (
 	ErrSlotMigrating = fmt.Errorf("%w: slot is migrating", ErrNotApplied)
 	// ErrIsolated marks an error that isn't an outage, because the store is still serving other requests. Stores wrap
 	// it together with ErrNotApplied or ErrUnknown.
-	ErrIsolated = errors.New("the store still decides other requests")
+	ErrIsolated = errors.New("the store is still serving other requests")
 	// ErrDown means that the circuit breaker is open, so the request never reached the store. It wraps ErrNotApplied.
 	ErrDown = fmt.Errorf("%w: store is down", ErrNotApplied)
 	// ErrGone is returned by Ping when a part of a Split store no longer holds any projects.
-	ErrGone = errors.New("this part of the store has no projects any more")
+	ErrGone = errors.New("this part of the store no longer holds any projects")
 	// ErrUnknown means that the command may or may not have been applied.
 	ErrUnknown = errors.New("may or may not have been applied by the store")
 )

@@ -74,16 +74,16 @@ func optionMistake(query string) string {
 		mayBeSecret := known == "" && (afterPassword || !plainName.MatchString(name))
 		switch {
 		case mayBeSecret:
-			return "an option isn't NAME=VALUE"
+			return "an option isn't in the form NAME=VALUE"
 		case known != "" && known != name:
-			return fmt.Sprintf("unknown option %s: write %s", name, known)
+			return fmt.Sprintf("unknown option %s: use %s", name, known)
 		case !hasValue:
-			return fmt.Sprintf("the option %s isn't NAME=VALUE: give it a value", name)
+			return fmt.Sprintf("the option %s has no value: use the form NAME=VALUE", name)
 		case strings.Contains(name, "-"):
 			return fmt.Sprintf("unknown option %s: write its name with _ instead of -, or leave it out", name)
 		default:
-			return fmt.Sprintf("= in the value of %s has to be %%3D", name)
+			return fmt.Sprintf("= in the value of %s must be encoded as %%3D", name)
 		}
 	}
-	return "an option isn't NAME=VALUE"
+	return "an option isn't in the form NAME=VALUE"
 }

@@ -36,15 +36,15 @@ func TestRedact_NamesTheMistake(t *testing.T) {
 	for url, want := range map[string]string{
 		"postgres://me:secret@db/locks/":                   "followed by a slash",
 		"postgres://db/locks/?sslmode=require":             "followed by a slash",
-		"postgres://db/locks&password=secret":              "follows & instead of ?",
-		"postgres://db/locks?sslmode=require?password=a":   "follows ? instead of &",
-		"postgres://me:a@secret@db/locks":                  "has to be %40",
-		"postgres://db/locks?sslmode":                      "isn't NAME=VALUE",
+		"postgres://db/locks&password=secret":              "must follow ?, not &",
+		"postgres://db/locks?sslmode=require?password=a":   "separated by &, not ?",
+		"postgres://me:a@secret@db/locks":                  "must be encoded as %40",
+		"postgres://db/locks?sslmode":                      "sslmode has no value: use the form NAME=VALUE",
 		"postgres://me:1/secret@db/locks":                  "invalid URL; use",
-		"postgres://db/locks?ssl-mode=disable":             "unknown option ssl-mode: write sslmode",
-		"postgres://db/locks?password=a&Connect-Timeout=5": "unknown option Connect-Timeout: write connect_timeout",
+		"postgres://db/locks?ssl-mode=disable":             "unknown option ssl-mode: use sslmode",
+		"postgres://db/locks?password=a&Connect-Timeout=5": "unknown option Connect-Timeout: use connect_timeout",
 		"postgres://db/locks?lock-timeout=5":               "unknown option lock-timeout: write its name with _",
-		"postgres://db/locks?options=-c%20a=b":             "= in the value of options has to be %3D",
+		"postgres://db/locks?options=-c%20a=b":             "= in the value of options must be encoded as %3D",
 	} {
 		if _, err := Redact(url); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("Redact(%q): got the error %v, want one containing %q", url, err, want)

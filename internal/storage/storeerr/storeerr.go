@@ -15,7 +15,7 @@ const StartsEmpty = "a new store or registry starts without leases, bills or rev
 var ErrInUse = errors.New("in use by another process")
 
 // ErrNoTables means that a database opened read-only doesn't have the tables, so there is no data to read.
-var ErrNoTables = errors.New("the database has no such tables")
+var ErrNoTables = errors.New("the database doesn't have the required tables")
 
 type permanentError struct{ error }
 

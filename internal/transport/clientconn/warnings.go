@@ -19,17 +19,17 @@ const DeclareBalancer = "list an HTTP proxy in GATEWAY_TRUSTED_PROXIES, and have
 
 // Warnings about a peer's PROXY header.
 const (
-	missingHeader = "closed a connection without a PROXY header: " +
-		"turn on the PROXY protocol at this peer, or take it out of GATEWAY_PROXY_PROTOCOL_FROM"
-	missingOptionalHeader = "served a connection without a PROXY header, which only GATEWAY_PROXY_PROTOCOL_OPTIONAL allows: " +
-		"turn on the PROXY protocol at this peer, or take it out of GATEWAY_PROXY_PROTOCOL_FROM"
+	missingHeader = "closed a connection without a PROXY header: enable the PROXY protocol on this peer, " +
+		"or remove the peer from GATEWAY_PROXY_PROTOCOL_FROM"
+	missingOptionalHeader = "served a connection without a PROXY header, because GATEWAY_PROXY_PROTOCOL_OPTIONAL is set: " +
+		"enable the PROXY protocol on this peer, or remove the peer from GATEWAY_PROXY_PROTOCOL_FROM"
 	invalidHeader = "closed a connection with an invalid PROXY header: " +
-		"configure this peer to send version 1 or 2, or take it out of GATEWAY_PROXY_PROTOCOL_FROM"
+		"configure this peer to send version 1 or 2, or remove it from GATEWAY_PROXY_PROTOCOL_FROM"
 	unexpectedHeader = "refused a PROXY header from a peer that isn't listed: " +
 		"if it's your load balancer, add it to GATEWAY_PROXY_PROTOCOL_FROM"
 
 	// Anyone on the internet can cause this warning, so it must not advise the operator to trust the peer.
-	publicHeader = "refused a PROXY header from a public address, which anyone can send: " +
+	publicHeader = "refused a PROXY header from a public address, where anyone could have sent it: " +
 		"if your clients can't connect, see docs/only-proxy.md#when-every-connection-fails"
 )
 

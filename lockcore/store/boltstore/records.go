@@ -83,7 +83,7 @@ func decodeLease(b []byte) (lockcore.Lease, error) {
 	isFormat1 := len(b) == format1LeaseSize
 	isFormat2 := len(b) >= leaseSize && len(b) == leaseSize+int(b[format1LeaseSize])
 	if !isFormat1 && !isFormat2 {
-		return lockcore.Lease{}, fmt.Errorf("lease record has a wrong length of %d bytes", len(b))
+		return lockcore.Lease{}, fmt.Errorf("lease record has an invalid length of %d bytes", len(b))
 	}
 
 	l := lockcore.Lease{

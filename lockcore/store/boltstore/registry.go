@@ -177,7 +177,7 @@ func changesWithNumbers(bucket *bbolt.Bucket, numbers []int64) (selected []chang
 // Append implements changes.Storage. Each commit waits for the disk, even if it adds nothing.
 func (f *registryFile) Append(ctx context.Context, last changes.Position, added []changes.Change) error {
 	if f.db == nil {
-		return fmt.Errorf("%w: the registry was opened only for reading", changes.ErrNotApplied)
+		return fmt.Errorf("%w: the registry was opened read-only", changes.ErrNotApplied)
 	}
 
 	mayBeStored := false

@@ -31,7 +31,7 @@ var (
 
 const changeHeader = 16 + 16 + 8
 
-var errDamagedChange = fmt.Errorf("%w (a change is cut short)", errRegistryDamaged)
+var errDamagedChange = fmt.Errorf("%w (a change is truncated)", errRegistryDamaged)
 
 // checkRegistryFormat returns an error unless the file is either new or a registry in a supported format.
 func checkRegistryFormat(tx *bbolt.Tx) error {

@@ -25,7 +25,7 @@ func encodingWarnings(encoding, texts, move string) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("the database's encoding is %s, so a dump and restore can garble %s: "+
-		"create a database with ENCODING 'UTF8', stop all gateways, and move there with %s", encoding, texts, move)}
+		"create a database with ENCODING 'UTF8', stop all gateways, and move the data there with %s", encoding, texts, move)}
 }
 
 // UsageRisks implements history.RiskReporter.
@@ -35,7 +35,7 @@ func (h *historyTables) UsageRisks(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return encodingWarnings(encoding, "the ids of users and keys", "gateway store copy"), nil
+	return encodingWarnings(encoding, "user and key ids", "gateway store copy"), nil
 }
 
 // noteEncoding queues a statement that reads the database encoding and saves it for the Warnings method.

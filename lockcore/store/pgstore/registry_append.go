@@ -38,7 +38,7 @@ const (
 // inserts and commits.
 func (r *registryTable) Append(ctx context.Context, last changes.Position, added []changes.Change) error {
 	if r.readOnly {
-		return fmt.Errorf("%w: the registry was opened only for reading", changes.ErrNotApplied)
+		return fmt.Errorf("%w: the registry was opened read-only", changes.ErrNotApplied)
 	}
 	if err := r.migrate(ctx, r.appending); err != nil {
 		return fmt.Errorf("%w: %w", changes.ErrNotApplied, err)

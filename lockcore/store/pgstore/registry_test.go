@@ -82,7 +82,7 @@ func TestRegistry_CreatesSchemaOnlyOnFirstConnection(t *testing.T) {
 
 	server.Restart(t)
 	changestest.Want(t, reader, nil)
-	wantRegistryError(t, reader.Append(t.Context(), changes.Position{}, nil), changes.ErrNotApplied, "only for reading")
+	wantRegistryError(t, reader.Append(t.Context(), changes.Position{}, nil), changes.ErrNotApplied, "opened read-only")
 	server.Until(t, noSchema)
 
 	list := changestest.Fill(t, s, 2)
@@ -114,8 +114,8 @@ func TestRegistry_DuringRestore(t *testing.T) {
 
 	server.Exec(t, `ALTER TABLE gateway_registry.changes DROP CONSTRAINT changes_pkey;
 		ALTER TABLE gateway_registry.migrations DROP CONSTRAINT migrations_pkey; DELETE FROM gateway_registry.migrations`)
-	wantRegistryError(t, <-appendLater(t.Context(), first, changes.Position{}, 1), changes.ErrNotApplied, "its restore")
-	wantRegistryError(t, readAll(t, first), errRestoring, "repeat the later changes")
+	wantRegistryError(t, <-appendLater(t.Context(), first, changes.Position{}, 1), changes.ErrNotApplied, "being restored")
+	wantRegistryError(t, readAll(t, first), errRestoring, "repeat the changes made since the backup")
 	if readAll(t, registryAt(t, server.URL())) == nil {
 		t.Error("a gateway that starts during a restore sees an empty registry")
 	}

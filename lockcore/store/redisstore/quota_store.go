@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-var errOnlyCounts = fmt.Errorf("%w (%w): the rate limit store keeps no locks", store.ErrNotApplied, store.ErrIsolated)
+var errOnlyCounts = fmt.Errorf("%w (%w): the rate limit store doesn't hold locks", store.ErrNotApplied, store.ErrIsolated)
 
 // RateLimitsAt returns an opener for a store that only counts requests and refuses all lock commands. It's exported
 // only for use by the stores package.
@@ -52,7 +52,8 @@ func (*rateLimitStore) KeepsTotals() bool { return true }
 
 // A rate limit store takes its mode from the URL, so these messages replace the ones that mention GATEWAY_REDIS_MODE.
 var (
-	errOneNodeInURL  = errors.New("this Redis is one node of a cluster: add ?addr=HOST:PORT to the URL, with another node or the same address again")
+	errOneNodeInURL = errors.New("this Redis is one node of a cluster: add ?addr=HOST:PORT to the URL, " +
+		"using another node's address or repeating this one")
 	errSentinelInURL = errors.New("this server is a sentinel: add ?master_name=NAME to the URL")
 
 	adviceForURL = [][2]string{

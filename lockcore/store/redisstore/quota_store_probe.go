@@ -16,7 +16,7 @@ import (
 // evicted by chance.
 const probeRepeats = 4
 
-const whyCountsAreEvicted = "Redis is at its maxmemory, and its maxmemory-policy leaves it nothing else to evict"
+const whyCountsAreEvicted = "Redis has reached maxmemory, and its maxmemory-policy leaves nothing else to evict"
 
 var _ health.Reporter = (*rateLimitStore)(nil)
 
@@ -57,7 +57,7 @@ func (p *primary) evictionProblem() health.Problem {
 	if p.addr == "" {
 		return health.RateLimitStoreEvicts.New(whyCountsAreEvicted)
 	}
-	return health.RateLimitStoreEvicts.About(p.addr, "at the node "+p.addr+", "+whyCountsAreEvicted)
+	return health.RateLimitStoreEvicts.About(p.addr, "on node "+p.addr+", "+whyCountsAreEvicted)
 }
 
 // Problems implements health.Reporter.

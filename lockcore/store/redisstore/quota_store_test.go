@@ -67,7 +67,7 @@ func TestRateLimits_PingNamesWhatToChangeInTheURL(t *testing.T) {
 
 	for want, c := range map[string]Config{
 		"<nil>":                  {URL: oneNode + "?addr=" + strings.TrimPrefix(oneNode, "redis://"), Mode: Cluster},
-		"the same address again": {URL: oneNode},
+		"or repeating this one":  {URL: oneNode},
 		"remove addr":            {URL: servers.Primary.URL(), Mode: Cluster},
 		"add ?master_name":       {URL: servers.Watch[0].URL()},
 		"remove its master_name": {URL: servers.Primary.URL() + "?master_name=locks", Mode: Sentinel},

@@ -25,7 +25,7 @@ const (
 )
 
 // ErrServersAlternate means that the server appeared to change during every pass of a scan, so the results may be incomplete.
-var ErrServersAlternate = errors.New("the pages of a scan keep coming from different Redis servers: " +
+var ErrServersAlternate = errors.New("scan results keep coming from different Redis servers: " +
 	"try again after the failover, and check that the address leads only to the primary")
 
 // PageReader reads and handles the page at a cursor. It passes each key or field to the found callback, and returns the

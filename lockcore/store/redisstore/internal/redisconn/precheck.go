@@ -12,7 +12,7 @@ import (
 
 var (
 	errUnsent       = errors.New("the connection is unusable, so nothing was sent")
-	errNoConnection = errors.New("the server has closed the connection, or another connection to it has timed out")
+	errNoConnection = errors.New("the server closed the connection, or another connection to it timed out")
 )
 
 // precheck is a hook that checks idle connections before they're used, which go-redis doesn't do on Windows. A bad

@@ -85,7 +85,8 @@ func wrapIfLogForbidden(err error) error {
 	if !isInScript && !strings.HasPrefix(text, "NOPERM") {
 		return err
 	}
-	return fmt.Errorf("%w: allow the Redis user EXPIRE, TTL and ZREMRANGEBYRANK, or whatever ACL LOG shows: %w", usage.ErrLogForbidden, err)
+	return fmt.Errorf("%w: allow the Redis user to run EXPIRE, TTL and ZREMRANGEBYRANK, or whatever ACL LOG shows as denied: %w",
+		usage.ErrLogForbidden, err)
 }
 
 // applyRecord parses a change log record into totals and returns the record's ID. The after argument is the ID of the
