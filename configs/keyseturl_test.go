@@ -33,7 +33,7 @@ func TestKeySetURL_PrintsOnlyHost(t *testing.T) {
 
 func TestKeySetURL_Errors(t *testing.T) {
 	for bad, words := range map[string]string{
-		"jwks.json":                        "not the URL of a key set",
+		"jwks.json":                        "not a key set URL",
 		"http://issuer.example/not-shown":  "not safe",
 		"https://user:not-shown@a.example": "contains a user name",
 	} {

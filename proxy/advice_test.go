@@ -34,9 +34,9 @@ func TestAdvice_FollowingItKeepsTheRouteProtected(t *testing.T) {
 
 	for _, c := range []struct{ mistake, advice, followed, want string }{
 		{"OPTIONS /a/*: {auth: off}, /: {auth: required}", "CORS preflights need no route", "/: {auth: required}", "401"},
-		{"/a: {auth: deny, cost: 5, upstream: API}", "if the route stays closed, remove its cost", "/a: {auth: deny, upstream: API}", "403"},
+		{"/a: {auth: deny, cost: 5, upstream: API}", "if the route should stay closed, remove its cost", "/a: {auth: deny, upstream: API}", "403"},
 		{ // The route is only missing an upstream, so it doesn't stay closed and keeps its IP list.
-			"/a: {auth: off, allowed_ips: 192.0.2.1}", "if the route stays closed, remove the list",
+			"/a: {auth: off, allowed_ips: 192.0.2.1}", "if the route should stay closed, remove the list",
 			"/a: {auth: off, allowed_ips: 192.0.2.1, upstream: API}", "403",
 		},
 		{

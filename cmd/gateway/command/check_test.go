@@ -34,7 +34,7 @@ func TestCheck_WarnsIfDefaultAuthLetsClientsBypassLimits(t *testing.T) {
 	file := writePolicy(t, "default: {requests_per_minute: 5}")
 	s := checkTerminal(t, map[string]string{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": file})
 	for _, command := range []string{"check --strict", "policy check --strict"} {
-		s.fails(command, "paths without a route: a client can avoid all limits")
+		s.fails(command, "paths without a route: a client can bypass all limits")
 		s.with("GATEWAY_PROXY_AUTH", "optional").succeeds(command)
 	}
 

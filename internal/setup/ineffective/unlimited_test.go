@@ -43,7 +43,7 @@ func TestSettings_WarnIfLimitsCanBeSkippedByAccident(t *testing.T) {
 
 		var places []string
 		for _, warning := range Settings(s, p) {
-			if place, advice, found := strings.Cut(warning, ": a client can avoid all limits"); found {
+			if place, advice, found := strings.Cut(warning, ": a client can bypass all limits"); found {
 				places = append(places, place)
 				if !strings.Contains(advice, "auth: required") || !strings.Contains(advice, "auth: optional") {
 					t.Errorf("%s: the warning %q doesn't name both auth: required and auth: optional", name, warning)
