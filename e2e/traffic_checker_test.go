@@ -286,7 +286,7 @@ func TestTraffic_TryLimitPredictsActualRefusals(t *testing.T) {
 
 			// The history keeps only a sample of visitors' requests, so the command may fail instead.
 			mayFail := source == "the history" && l.field == "ip_requests_per_minute"
-			explainsFailure := mayFail && r.Code == 1 && strings.Contains(r.Stderr, "The log files have them")
+			explainsFailure := mayFail && r.Code == 1 && strings.Contains(r.Stderr, "To include them, pass the log files")
 			if says := fmt.Sprintf("would have refused %d of", want); !strings.Contains(r.Stderr, says) && !explainsFailure {
 				t.Errorf("%s refused %d requests, but %s says: %s%s", inPolicy[i], want, source, r.Stderr, r.Stdout)
 			}

@@ -124,7 +124,7 @@ func TestWindows_ErrorsSuggestAFix(t *testing.T) {
 		"default: {requests_per_huor: 5}":          "1: did you mean requests_per_hour?",
 		"default: {request_per_15m: 5}":            "1: did you mean requests_per_15m?",
 		"default: {requests_per_15m:5}":            "1: needs a colon and a space",
-		"default: {ip_requests_per_hour: 5}":       "1: the only limit by IP address is ip_requests_per_minute",
+		"default: {ip_requests_per_hour: 5}":       "1: the only per-IP limit is ip_requests_per_minute",
 		"default: {route_requests_per_hour: 5}":    "1: unknown field",
 		"default: {requests_per_hour: 0}":          "1: from 1 to 1000000000,",
 		"default: {requests_per_hour: 1000000001}": "1: from 1 to 1000000000,",

@@ -19,7 +19,7 @@ func TestUnenforcedLimits_WarnPerProjectUpToDailyCap(t *testing.T) {
 			unenforced.note(slog.New(slog.NewTextHandler(&log, nil)), id, &limit{Limit: callerDay}, storetest.T.AddDate(0, 0, day))
 		}
 
-		if named, last := log.Count("project_id="), log.Count("additional projects"); named != maxUnenforcedLimits || last != 1 {
+		if named, last := log.Count("project_id="), log.Count("further warnings"); named != maxUnenforcedLimits || last != 1 {
 			t.Errorf("day %d: %d warnings and %d notes about the rest, want %d and 1", day, named, last, maxUnenforcedLimits)
 		}
 	}

@@ -32,7 +32,7 @@ func TestPlanless_WarnsOnlyIfAProjectIsUnlimitedByMistake(t *testing.T) {
 
 			project, err := g.Project(acme)
 			g.must(err)
-			isInStatus := strings.Contains(fmt.Sprint(g.Warnings()), "without a plan")
+			isInStatus := strings.Contains(fmt.Sprint(g.Warnings()), "have no plan")
 			if isInResponse := project.LacksPlan(g.Policy()); isInStatus != c.want || isInResponse != c.want {
 				t.Errorf("%s with %q: a warning in status: %t, in the response: %t; want %t", c.entry, c.file, isInStatus, isInResponse, c.want)
 			}

@@ -30,7 +30,7 @@ func TestTrafficCommand_OmitsMisleadingHintsIfAuditingIsOff(t *testing.T) {
 	s.search.Forwarded = configs.AuditOff
 
 	stderr := s.check(t, "traffic ADMIN --status 418", true, "Forwarded requests aren't recorded")
-	if strings.Contains(stderr, "counts of errors") || strings.Contains(stderr, "--since") {
+	if strings.Contains(stderr, "error counts") || strings.Contains(stderr, "--since") {
 		t.Errorf("with GATEWAY_AUDIT_FORWARDED=off: want no mention of error counts or --since, got\n%s", stderr)
 	}
 }

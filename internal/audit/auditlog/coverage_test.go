@@ -88,7 +88,7 @@ func TestReadTraffic_WarnsAboutLossesButNotAboutNewHistory(t *testing.T) {
 			want   string // empty for no warning
 		}{
 			"a new history":           {history.Losses{Cutoff: hourAgo}, ""},
-			"removed for their age":   {history.Losses{Cutoff: hourAgo, Expired: []audit.Class{audit.Forwarded}}, "because of their age"},
+			"removed for their age":   {history.Losses{Cutoff: hourAgo, Expired: []audit.Class{audit.Forwarded}}, "have expired from the history"},
 			"removed before the span": {history.Losses{Cutoff: now.AddDate(0, 0, -7), Expired: []audit.Class{audit.Forwarded}}, ""},
 			"removed for space":       {history.Losses{Removed: map[audit.Class]time.Time{audit.Forwarded: hourAgo}}, "has deleted forwarded requests"},
 			"only locks were removed": {history.Losses{Removed: map[audit.Class]time.Time{audit.Renewal: hourAgo}}, ""},

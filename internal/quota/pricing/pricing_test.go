@@ -111,7 +111,7 @@ func TestPrice_Warnings(t *testing.T) {
 		"no field":           {byField, Response{Status: 200}, []string{"no whole number"}},
 		"three at once": {
 			byField, Response{Status: 200, End: Abandoned, Cause: costrule.Timeout, Numbers: Numbers{HasInvalid: true, IsCapped: true}},
-			[]string{"route's timeout", "was ignored", "lower its factors"},
+			[]string{"route's timeout", "was ignored", "lower the multipliers"},
 		},
 
 		"no header":    {byHeader, Response{Status: 200}, nil},

@@ -19,7 +19,7 @@ func failOver(t *testing.T, s *server) (reader *Meter) {
 	wantRequests(t, reader, Query{}, 10, "")
 
 	s.rollBack(1)
-	wantRequests(t, reader, Query{}, 7, "ask again in a minute")
+	wantRequests(t, reader, Query{}, 7, "try again in a minute")
 	return reader
 }
 
@@ -33,7 +33,7 @@ func losePermanently(t *testing.T, s *server) (reader *Meter) {
 
 	s.rollBack(1)
 	for range 2 {
-		wantRequests(t, reader, Query{}, 7, "ask again in a minute")
+		wantRequests(t, reader, Query{}, 7, "try again in a minute")
 	}
 	return reader
 }
@@ -65,7 +65,7 @@ func TestLostUsage_BecomesGapIfNotRewritten(t *testing.T) {
 				reader := losePermanently(t, s)
 				afterwards(t, reader)
 				s.forget(reader)
-				wantRequests(t, s.gateway(), Query{}, 7, "is missing: the store has lost it.")
+				wantRequests(t, s.gateway(), Query{}, 7, "is missing: the store lost it.")
 			})
 		})
 	}
@@ -78,7 +78,7 @@ func TestLostUsage_FromEarlierDayBecomesGapImmediately(t *testing.T) {
 		time.Sleep(48 * time.Hour)
 		reader := s.gateway()
 		s.rollBack(1)
-		wantRequests(t, reader, Query{}, 7, "is missing: the store has lost it.")
+		wantRequests(t, reader, Query{}, 7, "is missing: the store lost it.")
 
 		admit(reader, billing, ada, 100) // the month's total no longer shows the loss
 		sleep(2 * replayWindow)

@@ -32,7 +32,7 @@ func TestHeartbeat_CrashIsRememberedUntilItsMonthExpires(t *testing.T) {
 			want    int64
 			caveats string
 		}{
-			{"2000-01-08 00:00", 3, "Gateway g1 has crashed, or stopped before its last write, so its usage from 2000-01-01 00:00:30 UTC to 2000-01-01 01:00"},
+			{"2000-01-08 00:00", 3, "Gateway g1 has crashed or stopped before its final write, so its usage from 2000-01-01 00:00:30 UTC to 2000-01-01 01:00"},
 			{"2001-02-20 00:00", 3, "Gateway g1 has crashed"},
 		} {
 			time.Sleep(time.Until(at(step.at)))
@@ -61,10 +61,10 @@ func TestHeartbeat_GapClearsOnceGatewayWritesItsUsage(t *testing.T) {
 		full.setDown(true)
 		admit(m, billing, ada, 5)
 		sleep(writeInterval)
-		wantRequests(t, other, Query{}, 0, "Gateway g1 can't write its usage, so its requests since 2000-01-01 00:00:00 UTC still wait")
+		wantRequests(t, other, Query{}, 0, "Gateway g1 can't write its usage, so its counts since 2000-01-01 00:00:00 UTC are still buffered")
 
 		sleep(3 * time.Hour)
-		wantRequests(t, other, Query{Since: at("2000-01-01 02:00")}, 0, "still wait")
+		wantRequests(t, other, Query{Since: at("2000-01-01 02:00")}, 0, "still buffered")
 		full.setDown(false)
 		sleep(writeInterval)
 		wantRequests(t, other, Query{}, 5, "")
@@ -80,7 +80,7 @@ func TestHeartbeat_MonthIsCompleteOnceAllGatewaysHaveWritten(t *testing.T) {
 
 		january := Query{Until: at("2000-02-01 00:00")}
 		sleep(2 * time.Second)
-		wantRequests(t, m, january, 0, "Gateway g3 hasn't written its usage after 2000-01-31 23:59:59 UTC yet")
+		wantRequests(t, m, january, 0, "Gateway g3 hasn't yet written its usage since 2000-01-31 23:59:59 UTC")
 		sleep(writeInterval)
 		wantRequests(t, m, january, 1, "")
 	})
@@ -116,7 +116,7 @@ func TestHeartbeat_IdleGatewayDetectsRestoreFromSnapshot(t *testing.T) {
 				sleep(heartbeatInterval)
 				idle.Close(t.Context())
 				s.forget(idle)
-				wantRequests(t, s.gateway(), Query{}, 1, "the store has lost it")
+				wantRequests(t, s.gateway(), Query{}, 1, "the store lost it")
 			})
 		})
 	}
@@ -132,7 +132,7 @@ func TestHeartbeat_CrashLoopLeavesFewRows(t *testing.T) {
 		m := s.gateway()
 		sleep(writeInterval)
 
-		wantRequests(t, m, Query{}, 0, "A gateway has crashed, or stopped before its last write, so its usage from 2000-01-01 00:00:00 UTC")
+		wantRequests(t, m, Query{}, 0, "A gateway has crashed or stopped before its final write, so its usage from 2000-01-01 00:00:00 UTC")
 		if left, err := readState(t.Context(), s.lists); err != nil || len(left.heartbeats) != maxUnfinished+1 {
 			t.Errorf("after a crash loop: got %d heartbeats and error %v, want %d heartbeats", len(left.heartbeats), err, maxUnfinished+1)
 		}
@@ -150,7 +150,7 @@ func TestMeter_DoesNotResendAfterWeekLongOutage(t *testing.T) {
 		s.setDown(false)
 		fill(t, s, time.Now(), time.Now().Add(time.Hour), time.Hour) // a new writer makes the store forget the old ones
 
-		wantRequests(t, m, Query{}, 6, "the store has lost it")
+		wantRequests(t, m, Query{}, 6, "the store lost it")
 	})
 }
 

@@ -22,6 +22,6 @@ func TestMeter_CloseLeavesAGapOnlyForAnUnbilledRequest(t *testing.T) {
 		admit(m, billing, ada, 1)
 		m.BeginBill()
 		m = restart(m)
-		wantRequests(t, m, Query{}, 2, "has crashed, or stopped before its last write")
+		wantRequests(t, m, Query{}, 2, "has crashed or stopped before its final write")
 	})
 }
