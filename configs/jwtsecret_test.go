@@ -24,22 +24,22 @@ func TestSecretFile_HandlesCommentsQuotesAndWhitespace(t *testing.T) {
 		text, warning string
 		want          []string
 	}{
-		{header + "\n" + random, "line 1: a comment is never a secret", []string{random}},
-		{"\ufeff  " + header + "\r\n" + random, "replace them", []string{random}},
-		{"// Managed by the deploy tool, do not edit\n" + random, "replace them", []string{random}},
-		{"#" + random + "\n" + random, "replace them", []string{random}},
+		{header + "\n" + random, "line 1: this is a comment, so it isn't used as a secret", []string{random}},
+		{"\ufeff  " + header + "\r\n" + random, "replace those keys", []string{random}},
+		{"// Managed by the deploy tool, do not edit\n" + random, "replace those keys", []string{random}},
+		{"#" + random + "\n" + random, "replace those keys", []string{random}},
 		{"# M\xfcller\n" + strings.Repeat(" ", 40) + "\n" + random, "", []string{random}},
 		{"#" + random + "\n", "", []string{"#" + random}},
 		{"//" + random + "\n" + random, "", []string{"//" + random, random}},
-		{strings.Repeat("-", 40) + "\n" + random, "replace them", []string{random}},
-		{"/* Managed by the deploy tool, do not edit */\n" + random, "replace them", []string{random}},
+		{strings.Repeat("-", 40) + "\n" + random, "replace those keys", []string{random}},
+		{"/* Managed by the deploy tool, do not edit */\n" + random, "replace those keys", []string{random}},
 		{"JWT_SECRET=" + random, "looks like an assignment", []string{"JWT_SECRET=" + random}},
 		{binary, "", []string{binary}},
 		{"\ufeff" + random + "\r\n", "line 1: the secret has", []string{"\ufeff" + random, random}},
 		{"# new\n'" + random + "' \n", "line 2: the secret has", []string{"'" + random + "' ", random}},
-		{random + " # since July", "the clean form verifies", []string{random + " # since July", random}},
+		{random + " # since July", "also accepts keys signed with the clean secret", []string{random + " # since July", random}},
 		{random + "\n " + random, "line 2", []string{random, " " + random}},
-		{"abc " + header, "long enough only with", []string{"abc " + header}},
+		{"abc " + header, "too short without", []string{"abc " + header}},
 		{"$(cat /run/secrets/gateway-jwt-secret)", "easy to guess", []string{"$(cat /run/secrets/gateway-jwt-secret)"}},
 	} {
 		if got := secretTexts(accept(t, secretFile(t, test.text), test.warning)); !slices.Equal(got, test.want) {
@@ -65,7 +65,7 @@ func TestSecretFile_ErrorsExplainTheCause(t *testing.T) {
 
 func TestSecretFile_ReadsEveryTextEncoding(t *testing.T) {
 	for name, text := range testkit.SavedForms(header + "\n" + random + "\n") {
-		secrets := secretTexts(accept(t, secretFile(t, text), "a comment is never a secret"))
+		secrets := secretTexts(accept(t, secretFile(t, text), "this is a comment, so it isn't used as a secret"))
 		isGuessable := func(secret string) bool { return !strings.Contains(strings.ReplaceAll(secret, "\x00", ""), random) }
 		if !slices.Contains(secrets, random) || slices.ContainsFunc(secrets, isGuessable) {
 			t.Errorf("file saved as %s: got secrets %q, want the real secret and no guessable ones", name, secrets)

@@ -40,7 +40,7 @@ func TestAdvice_FollowingItKeepsTheRouteProtected(t *testing.T) {
 			"/a: {auth: off, allowed_ips: 192.0.2.1, upstream: API}", "403",
 		},
 		{
-			"/: {auth: required}, GET /a/*: {auth: required, upstream: API}", "give a new plain route its own auth",
+			"/: {auth: required}, GET /a/*: {auth: required, upstream: API}", "if you add a plain route for this, give it its own auth",
 			"/: {auth: required}, /a: {auth: required, upstream: API}", "401",
 		},
 	} {

@@ -6,7 +6,7 @@ const withCostField = "routes:\n  /:\n    cost: 1\n    cost_field: "
 
 func TestCostField_WarnsAboutSubtraction(t *testing.T) {
 	wantWarnings(t, map[string]string{
-		withCostField + "prompt_tokens-cached_tokens + 5*out": "4: prompt_tokens-cached_tokens is read as one name",
+		withCostField + "prompt_tokens-cached_tokens + 5*out": "4: prompt_tokens-cached_tokens is read as a single field name",
 		withCostField + "out + 2*promptCount-cachedCount":     "4: can't subtract",
 		withCostField + "prompt_tokens-cached":                "4: can't subtract",
 		withCostField + "input-tokens + output_tokens":        "",

@@ -51,7 +51,7 @@ func TestWindows_CreditAndConcurrencyErrorsSuggestAFix(t *testing.T) {
 		"default: {tokens_per_minute: 5}":        "1: a cost_field, and use a limit like credits_per_minute",
 		"default: {concurent_requests: 5}":       "1: did you mean concurrent_requests?",
 		"default: {concurrent_requests: 0}":      "1: from 1 to 1000000000,",
-		"routes: {/a: {concurrent_requests: 5}}": "1: goes under the routes of a plan",
+		"routes: {/a: {concurrent_requests: 5}}": "1: limits go under routes in a plan or in default",
 
 		"default: {" + someWindows("", 7) + "concurrent_requests: 1, credits_per_hour: 1}": "1: at most 8",
 	})

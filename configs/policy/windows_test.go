@@ -129,7 +129,7 @@ func TestWindows_ErrorsSuggestAFix(t *testing.T) {
 		"default: {requests_per_hour: 0}":          "1: from 1 to 1000000000,",
 		"default: {requests_per_hour: 1000000001}": "1: from 1 to 1000000000,",
 
-		"routes: {/a: {requests_per_hour: 5}}":          "1: goes under the routes of a plan",
+		"routes: {/a: {requests_per_hour: 5}}":          "1: limits go under routes in a plan or in default",
 		"routes: {/a: {limit_groups: [a, b, c, d, e]}}": "1: more than 4 groups",
 		"routes: {/a: {limit_groups: [a, b, a]}}":       "1: a group twice",
 		"routes: {/a: {limit_groups: a-b}}":             "1: lower-case letters",

@@ -21,7 +21,7 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-const storesAdvice = "GATEWAY_STORE and GATEWAY_AUDIT_HISTORY must say where those are now"
+const storesAdvice = "GATEWAY_STORE and GATEWAY_AUDIT_HISTORY must point to where they are stored now"
 
 func TestStoreAdvice_FollowingItKeepsHeldLock(t *testing.T) {
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})

@@ -90,7 +90,7 @@ func TestPlatform_TokenAccessMatchesTheManual(t *testing.T) {
 }
 
 func TestPlatform_KeyWithOnlyAScopeWorksWithAWarning(t *testing.T) {
-	const warning = "add permissions"
+	const warning = "add a permissions claim"
 	p := startPlatform(t)
 	key := p.sign(`"role": "service_role", "scope": "storage.read"`)
 

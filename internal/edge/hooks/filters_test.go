@@ -189,7 +189,7 @@ func TestFilters_RefusalCountsTowardRateLimit(t *testing.T) {
 
 func TestFilters_FailureOrMisuseReturns500(t *testing.T) {
 	t.Parallel()
-	const target, body = "changed the method, the path or the query", "touched the request's body"
+	const target, body = "changed the method, the path or the query", "accessed the request body"
 	cases := map[string]struct {
 		filter fiber.Handler
 		cause  string
@@ -222,7 +222,7 @@ func TestFilters_FailureOrMisuseReturns500(t *testing.T) {
 		"unlisted":   {doing(func(c *fiber.Ctx) { c.Request().Header.Set("X-Other", "1") }), "X-Other; list it"},
 		"identity":   {doing(func(c *fiber.Ctx) { c.Request().Header.Set("X-Volcano-Role", "1") }), "belongs to the gateway"},
 		"host":       {doing(func(c *fiber.Ctx) { c.Request().Header.SetHost("b") }), "belongs to the gateway"},
-		"control":    {doing(func(c *fiber.Ctx) { c.Request().Header.Set("X-Team", "a\x00") }), "can't carry"},
+		"control":    {doing(func(c *fiber.Ctx) { c.Request().Header.Set("X-Team", "a\x00") }), "has invalid characters"},
 		"length":     {doing(func(c *fiber.Ctx) { c.Set("Content-Length", "1") }), "response header Content-Length"},
 		"encoding":   {doing(func(c *fiber.Ctx) { c.Set("Content-Encoding", "gzip") }), "response header Content-Encoding"},
 		"missing":    {nil, "no such filter"},
@@ -353,7 +353,7 @@ func TestHooks_Warnings(t *testing.T) {
 	wantText(t, p.admin("/routes"), "filters: used, unused, typo (from /a)")
 
 	plain := start(t, setup{policy: "routes: {/a: {auth: off, filters: team}}"})
-	plain.wantLine(plain.log, "has no filter team", "only a Go program", "forwards these requests without the filter's checks")
+	plain.wantLine(plain.log, "has no filter team", "run the Go program that defines the filter", "forward these requests without the filter's checks")
 	plain.send("GET /a").want(500, "internal")
 	plain.wantLine(plain.log, `has no such filter: add it to its Filters"`)
 	plain.send("GET /b").want(200, "")
