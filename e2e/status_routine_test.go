@@ -37,7 +37,7 @@ func TestStatus_DetectsFailingCrossOriginRequests(t *testing.T) {
 		want      string
 	}{
 		"only preflights work": {http.StatusNoContent, "for the only active project, mostly because the API responded with 500"},
-		"preflights fail too":  {http.StatusServiceUnavailable, "anonymous requests to GATEWAY_UPSTREAM fail"},
+		"preflights fail too":  {http.StatusServiceUnavailable, "anonymous requests to GATEWAY_UPSTREAM are failing"},
 	} {
 		cases.Run(name, func(t *testing.T) {
 			var isBroken atomic.Bool

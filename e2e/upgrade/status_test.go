@@ -58,11 +58,14 @@ func TestStatus_ShowsEachProblemOnceAcrossReleases(t *testing.T) {
 	// Both gateways fail to read the issuer's keys. Only the old one refuses its policy, and only the current one has failing routes.
 	harness.Rewrite(t, old.Settings["GATEWAY_POLICY_FILE"], "a mistake")
 	old.Signal(syscall.SIGHUP)
-	texts := []string{"The keys of issuer login can't be read", "GATEWAY_POLICY_FILE was refused", "/search fail for", "/billing fail for"}
+
+	// Releases may word a problem differently, so these texts match either wording.
+	const cause = "Cause:      requests to "
+	texts := []string{"issuer login can't be read", "GATEWAY_POLICY_FILE was refused", cause + "/search ", cause + "/billing "}
 	until(old, texts...)
 
 	failing[old] = []string{"/search", "/orders"}
-	until(current, append(texts, "/orders fail for")...)
+	until(current, append(texts, cause+"/orders ")...)
 
 	var got []string
 	for _, n := range current.Notices(health.Critical) {

@@ -31,7 +31,7 @@ type orderRequest struct {
 	replaces   *x509.Certificate // may be nil
 }
 
-var errAccountRefused = errors.New("the CA rejected the account, so the next attempt uses a new one")
+var errAccountRefused = errors.New("the CA rejected the account, so the next attempt will use a new one")
 
 // rateLimitError wraps the error from a call in which the CA responded with 429 and Retry-After.
 type rateLimitError struct {
@@ -79,7 +79,7 @@ func (a acmeAuthority) order(ctx context.Context, request orderRequest) (chainAn
 
 	// The first chain is the CA's preferred one.
 	if len(chains) == 0 || len(chains[0].ChainPEM) > maxResponseBytes {
-		return "", errors.New("the CA sent no chain, or one that is too long")
+		return "", errors.New("the certificate chain from the CA is missing or too long")
 	}
 	return fmt.Sprintf("%s\n%s", chains[0].ChainPEM, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})), nil
 }

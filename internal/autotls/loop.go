@@ -200,7 +200,7 @@ func (l *loop) call(ctx context.Context, name string, timeout time.Duration, wor
 		var err error
 		defer func() {
 			if cause := recover(); cause != nil {
-				err = fmt.Errorf("the ACME client has panicked: %v", cause)
+				err = fmt.Errorf("the ACME client panicked: %v", cause)
 			}
 			l.outcomes <- func() {
 				l.calls--

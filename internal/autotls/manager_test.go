@@ -48,8 +48,8 @@ func TestEarliest_IsTheFirstToExpire(t *testing.T) {
 
 func TestProblems_EveryGatewayReportsCauseAndNextAttempt(t *testing.T) {
 	for cause, failure := range map[string]func(context.Context) error{
-		"no such [31m host":                     func(context.Context) error { return errors.New("no such\n\x1b[31m host") },
-		"the ACME client has panicked: nil map": func(context.Context) error { panic("nil map") },
+		"no such [31m host":                 func(context.Context) error { return errors.New("no such\n\x1b[31m host") },
+		"the ACME client panicked: nil map": func(context.Context) error { panic("nil map") },
 	} {
 		simulate(t, 3*time.Hour, onlyAPI, func(w *simulation) {
 			gateways := []*node{w.start(), w.start()}

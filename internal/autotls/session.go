@@ -36,7 +36,7 @@ func newTransport() *http.Transport { return &http.Transport{Proxy: http.ProxyFr
 func (s *session) RoundTrip(request *http.Request) (*http.Response, error) {
 	s.requests++
 	if s.requests > maxRequests {
-		return nil, fmt.Errorf("the CA hasn't finished after %d requests", maxRequests)
+		return nil, fmt.Errorf("gave up after %d requests to the CA", maxRequests)
 	}
 	if err := checkDestination(request.URL, s.names, testing.Testing()); err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (s *session) end(err *error) {
 	s.transport.CloseIdleConnections()
 
 	if _, isTooLarge := errors.AsType[*http.MaxBytesError](*err); isTooLarge {
-		*err = fmt.Errorf("a response from the CA has more than %d bytes", maxResponseBytes)
+		*err = fmt.Errorf("a response from the CA is larger than %d bytes", maxResponseBytes)
 	}
 	if *err != nil && s.retryAfter > 0 {
 		*err = rateLimitError{*err, s.retryAfter}
@@ -93,12 +93,12 @@ func checkDestination(to *url.URL, names []string, isTest bool) error {
 
 	switch {
 	case to.Scheme != "https":
-		return errors.New("the CA returned a URL without https")
+		return errors.New("the CA returned a URL that doesn't use https")
 	case isTest && !isLocal:
 		return errors.New("a Go test may only use a CA on its own machine; set GATEWAY_ACME_URL to one, like Pebble")
 	case isWithin(host, "letsencrypt.org") && slices.ContainsFunc(names, isReserved):
-		return errors.New("this name is reserved, so Let's Encrypt wasn't asked; put your own name into GATEWAY_DOMAINS, " +
-			"or a private CA into GATEWAY_ACME_URL")
+		return errors.New("this name is reserved, so the gateway didn't contact Let's Encrypt; " +
+			"set GATEWAY_DOMAINS to a domain you own, or GATEWAY_ACME_URL to a private CA")
 	}
 	return nil
 }

@@ -14,13 +14,13 @@ projects:
 	wantTexts(t, printed(t, nil, "", "policy", "explain", file, "--path", "/admin"), "add --ip")
 
 	for _, test := range []struct{ path, ip, want string }{
-		{"", "::ffff:203.0.113.7", "from 203.0.113.7 gets 403, by blocked_ips"},
-		{"/admin/a", "192.0.2.1", "gets 403, by the allowed_ips of route /admin"},
+		{"", "::ffff:203.0.113.7", "from 203.0.113.7 gets 403 because of blocked_ips"},
+		{"/admin/a", "192.0.2.1", "gets 403 because of allowed_ips on route /admin"},
 		{"OPTIONS /admin", "192.0.2.1", "preflight for any method gets 403"},
-		{"/admin", "198.51.100.1", "of its project in line 6"},
-		{"/off", "198.51.100.1", "No list refuses"},
-		{"POST /locks/a/lease", "198.51.100.1", "of its project in line 6"},
-		{"PATCH /locks/a/lease", "203.0.113.7", "No list refuses"},
+		{"/admin", "198.51.100.1", "in its project's entry on line 6"},
+		{"/off", "198.51.100.1", "passes blocked_ips and allowed_ips"},
+		{"POST /locks/a/lease", "198.51.100.1", "in its project's entry on line 6"},
+		{"PATCH /locks/a/lease", "203.0.113.7", "passes blocked_ips and allowed_ips"},
 	} {
 		wantTexts(t, printed(t, nil, "", "policy", "explain", file, "--project", "acme", "--path", test.path, "--ip", test.ip), test.want)
 	}

@@ -40,7 +40,7 @@ func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.R
 	fmt.Fprintf(table, "A browser's preflight for %s %s\n", rest, usual)
 }
 
-// preflightOutcome returns the end of a sentence about a preflight, like "gets 401, …".
+// preflightOutcome returns the end of a sentence about a preflight, like "gets 401 because …".
 func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader, check ipCheck) string {
 	kind := preflight.KindOf(header, false)
 	request := describe.Request(header, describe.Has{})
@@ -55,19 +55,19 @@ func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader, che
 	case check.refusal(route.AllowedIPs) != "":
 		return check.refusal(route.AllowedIPs)
 	case route.Auth == policy.AuthDeny:
-		return "gets 403, by " + route.Name() + "."
+		return "gets 403 because of " + route.Name() + "."
 	case kind.ActionOn(&route.Effective) == preflight.Check && route.NeedsCredential():
-		return "gets 401, by " + route.Name() + ", because it has no credential."
+		return "gets 401 because " + route.Name() + " requires a credential."
 	default:
-		return "is forwarded without a credential, by " + route.Name() + "."
+		return "is forwarded without a credential because of " + route.Name() + "."
 	}
 }
 
 // answerOutcome is like preflightOutcome, for a route where the gateway answers CORS preflights itself.
 func answerOutcome(cors policy.Inherited[*policy.CORS]) string {
-	answer := "gets 204 from the gateway, by the cors of route " + cors.From
+	answer := "gets 204 from the gateway because of the cors setting on route " + cors.From
 	if cors.Value.AllowsAll() {
 		return answer + "."
 	}
-	return answer + ", or 403 if that doesn't list its origin."
+	return answer + ", or 403 if its origin isn't listed there."
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-const limitsAreUnenforced = "Rate limits aren't enforced, unless a project has when_store_unavailable: refuse."
+const limitsAreUnenforced = "Rate limits aren't enforced unless a project's policy sets when_store_unavailable: refuse."
 
 // noteUnenforcedLimits flags the store outages during which requests bypass their rate limits. It assumes that all gateways
 // use the same policy as this one.
