@@ -7,8 +7,8 @@ const withCostField = "routes:\n  /:\n    cost: 1\n    cost_field: "
 func TestCostField_WarnsAboutSubtraction(t *testing.T) {
 	wantWarnings(t, map[string]string{
 		withCostField + "prompt_tokens-cached_tokens + 5*out": "4: prompt_tokens-cached_tokens is read as a single field name",
-		withCostField + "out + 2*promptCount-cachedCount":     "4: can't subtract",
-		withCostField + "prompt_tokens-cached":                "4: can't subtract",
+		withCostField + "out + 2*promptCount-cachedCount":     "4: subtraction isn't supported",
+		withCostField + "prompt_tokens-cached":                "4: subtraction isn't supported",
 		withCostField + "input-tokens + output_tokens":        "",
 		withCostField + "X-Total-Tokens + x-total_tokens":     "",
 		withCostField + "vendor-tokenCount + tokens_v-2":      "",

@@ -46,7 +46,7 @@ func (t *Table) droppedListWarning(r *Route) *Warning {
 	if pattern == nil {
 		return nil
 	}
-	return &Warning{r, fmt.Sprintf("handles %s instead of %s, but doesn't inherit its allowed_ips, because that route has a method or a wildcard; "+
+	return &Warning{r, fmt.Sprintf("takes over %s from %s, but doesn't inherit its allowed_ips, because that route has a method or a wildcard; "+
 		"add the same list, or allowed_ips: any if that is intended", displayPath(path), pattern.Name())}
 }
 

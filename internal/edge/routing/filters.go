@@ -28,7 +28,7 @@ func (t *Table) droppedFiltersWarning(r *Route) *Warning {
 	if pattern == nil {
 		return nil
 	}
-	return &Warning{r, fmt.Sprintf("handles %s instead of %s, but doesn't inherit its filters, because that route has a method or a wildcard; "+
+	return &Warning{r, fmt.Sprintf("takes over %s from %s, but doesn't inherit its filters, because that route has a method or a wildcard; "+
 		"add filters: [%s]",
 		displayPath(path), pattern.Name(), strings.Join(pattern.FiltersBeyond(r.Filters.Value), ", "))}
 }

@@ -55,8 +55,8 @@ func (f *finder) forwardedHeaders() {
 
 	limitsCallers := f.setsLimit(func(l limitdef.Limit) bool { return l.Owner == limitdef.Caller || l.Owner == limitdef.Address })
 	if limitsCallers && !clientconn.TrustsHeader(f.TrustedHeaders, "X-Forwarded-For") {
-		f.warnAboutHeaders("has -X-Forwarded-For, so all anonymous clients appear to have the proxy's address and share one per-caller or per-IP " +
-			"limit; configure the proxy to set X-Forwarded-For, then remove the minus sign")
+		f.warnAboutHeaders("has -X-Forwarded-For, so all anonymous clients appear to have the proxy's address " +
+			"and share one per-caller or per-IP limit; configure the proxy to set X-Forwarded-For, then remove the minus sign")
 	}
 }
 
