@@ -161,7 +161,7 @@ func TestACME_ExplainsFailedOrders(t *testing.T) {
 		"a refused account":           {"account", refuse(403, "unauthorized", ""), "the reason", 0, true},
 		"a deactivated account":       {"account", send(`{"status":"deactivated"}`), "deactivated", 0, true},
 		"a refused name":              {"order", refuse(403, "unauthorized", "7200"), "the reason", 0, false},
-		"a huge response":             {"order", send(strings.Repeat(" ", 1<<20)), "more than 65536 bytes", 0, false},
+		"a huge response":             {"order", send(strings.Repeat(" ", 1<<20)), "larger than 65536 bytes", 0, false},
 		"no directory":                {"directory", send("{}"), "GATEWAY_ACME_URL", 0, false},
 	} {
 		a := startStub(t, false, map[string]http.HandlerFunc{c.path: c.handler})

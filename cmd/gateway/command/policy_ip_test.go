@@ -18,9 +18,9 @@ projects:
 		{"/admin/a", "192.0.2.1", "gets 403 because of allowed_ips on route /admin"},
 		{"OPTIONS /admin", "192.0.2.1", "preflight for any method gets 403"},
 		{"/admin", "198.51.100.1", "in its project's entry on line 6"},
-		{"/off", "198.51.100.1", "passes blocked_ips and allowed_ips"},
+		{"/off", "198.51.100.1", "No IP list blocks this request"},
 		{"POST /locks/a/lease", "198.51.100.1", "in its project's entry on line 6"},
-		{"PATCH /locks/a/lease", "203.0.113.7", "passes blocked_ips and allowed_ips"},
+		{"PATCH /locks/a/lease", "203.0.113.7", "No IP list blocks this request"},
 	} {
 		wantTexts(t, printed(t, nil, "", "policy", "explain", file, "--project", "acme", "--path", test.path, "--ip", test.ip), test.want)
 	}
