@@ -42,7 +42,7 @@ func BenchmarkDecide(b *testing.B) {
 			args := []string{
 				"-h", host, "-p", port, "-c", "64", "-P", pipeline, "-n", strconv.Itoa(b.N), "-r", "10000", "-q",
 				"EVALSHA", script.hash, "6", project + ":fence", project + ":leases", project + ":names", project + ":quota", project + ":epoch", project + ":lease:__rand_int__",
-				strconv.Itoa(storetest.BenchLimit), "0", "0", "", "", "acquire", storetest.Me.String(), "", "60000", "0", "", "",
+				strconv.Itoa(storetest.BenchLimit), "0", "0", "", "", "", "acquire", storetest.Me.String(), "", "60000", "0", "", "",
 			}
 			out, err := exec.CommandContext(context.Background(), "redis-benchmark", args...).CombinedOutput() //nolint:gosec // our own arguments
 			if err != nil {
