@@ -3,7 +3,6 @@ package redisstore
 import (
 	"errors"
 	"io"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -90,11 +89,7 @@ func TestRecovery_FirstRequestForProjectTakesOneRoundTrip(t *testing.T) {
 
 func TestRecovery_WorksInSingleModeOnOneShardCluster(t *testing.T) {
 	t.Parallel()
-	_, bus, _ := strings.Cut(redistest.FreeAddr(t), ":")
-	server := redistest.Start(t, "--cluster-enabled", "yes", "--cluster-port", bus)
-	do(t, server, "cluster addslotsrange 0 16383")
-	client := server.Client(t)
-	testkit.Eventually(t, "the cluster is up", func() bool { return client.Exists(t.Context(), "key").Err() == nil })
+	server := startOneShard(t)
 	s := openPaused(t, server.URL(), Single)
 	all := hundredHolders(t, s)
 	do(t, server, "flushall")
