@@ -42,7 +42,7 @@ func serveAPI(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	case "/download":
 		_, _ = io.Copy(w, rand.Reader) // until the gateway disconnects
-	case "/imports/7":
+	case "/imports/7", "/uploads":
 		_, _ = io.Copy(io.Discard, r.Body) // fails if the gateway aborts the upload
 	case "/loop":
 		(&httputil.ReverseProxy{Rewrite: callBack}).ServeHTTP(w, r)

@@ -75,6 +75,7 @@ func record(t *testing.T, program string, s store) files {
 	r.runJobs()
 	r.leakSecrets(leakedKey)
 	r.useLockedRoute()
+	r.useBufferedRoute()
 	r.leaveQueue()
 	r.hitLimits()
 	r.billStreams()
