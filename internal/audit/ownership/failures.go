@@ -70,7 +70,7 @@ func (l *loss) mayFollowExpiry(e *audit.Entry) bool {
 func (l *loss) failuresCaveat() string {
 	switch {
 	case l.failuresErr != nil:
-		return "The search for failed renewals didn't succeed: " + strings.TrimSuffix(l.failuresErr.Error(), ".") + "."
+		return "The events couldn't be searched for failed renewals: " + strings.TrimSuffix(l.failuresErr.Error(), ".") + "."
 	case l.hasUnread:
 		return unreadFailures
 	}

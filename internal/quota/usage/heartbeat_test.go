@@ -80,7 +80,7 @@ func TestHeartbeat_MonthIsCompleteOnceAllGatewaysHaveWritten(t *testing.T) {
 
 		january := Query{Until: at("2000-02-01 00:00")}
 		sleep(2 * time.Second)
-		wantRequests(t, m, january, 0, "Gateway g3 hasn't yet written its usage since 2000-01-31 23:59:59 UTC")
+		wantRequests(t, m, january, 0, "Gateway g3 has written its usage only up to 2000-01-31 23:59:59 UTC")
 		sleep(writeInterval)
 		wantRequests(t, m, january, 1, "")
 	})

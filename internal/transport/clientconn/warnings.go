@@ -29,7 +29,7 @@ const (
 		"if it's your load balancer, add it to GATEWAY_PROXY_PROTOCOL_FROM"
 
 	// Anyone on the internet can cause this warning, so it must not advise the operator to trust the peer.
-	publicHeader = "refused a PROXY header from a public address, where anyone could have sent it: " +
+	publicHeader = "refused a PROXY header from a public address (anyone could have sent it): " +
 		"if your clients can't connect, see docs/only-proxy.md#when-every-connection-fails"
 )
 
