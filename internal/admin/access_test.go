@@ -27,3 +27,16 @@ func TestAdmin_LogsWrongPasswords(t *testing.T) {
 		t.Errorf("after one wrong password: got log %q, want one entry with the client's address and without the password", log)
 	}
 }
+
+func TestAdmin_ExemptsOnlySearchFromOriginCheck(t *testing.T) {
+	for path, want := range map[string]int{"/": http.StatusOK, "/projects/p/locks/a/free": http.StatusForbidden} {
+		r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, path, nil)
+		r.Header.Set("Origin", "http://proxy.example")
+		response := httptest.NewRecorder()
+
+		checkOrigin(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(response, r)
+		if response.Code != want {
+			t.Errorf("POST %s from another origin: got status %d, want %d", path, response.Code, want)
+		}
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
+	"github.com/project-locks/gateway/internal/audit/requestid"
 )
 
 const (
@@ -32,6 +33,9 @@ type auditData struct {
 func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	values, err := adminapi.ParseQuery(r.URL.RawQuery, auditlog.Parameters...)
 	filters := nonEmptyValues(values, auditlog.Filters)
+	if filters.Has("id") {
+		filters.Set("id", requestid.Redact(filters.Get("id")))
+	}
 	data := auditData{Form: newForm(auditlog.Filters, filters), History: c.history()}
 
 	var q audit.Query

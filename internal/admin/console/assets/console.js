@@ -80,6 +80,13 @@ if (document.querySelector('[data-live]')) {
   setTimeout(keepFresh, 2000)
 }
 
+// POST keeps the secrets in a pasted error out of the URL. Ids and short names use GET, in case a proxy blocks POST.
+const uuidLength = 36
+const searchForm = document.querySelector('form[role=search]')
+searchForm.addEventListener('submit', () => {
+  searchForm.method = searchForm.elements.q.value.trim().length > uuidLength ? 'post' : 'get'
+})
+
 function addCopyButton(text) {
   const button = document.createElement('button')
   button.textContent = 'Copy'

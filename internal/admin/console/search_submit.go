@@ -1,0 +1,34 @@
+package console
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/project-locks/gateway/internal/audit/requestid"
+	"github.com/project-locks/gateway/internal/credential/mask"
+)
+
+const (
+	maxSearchForm = 1 << 20 // in bytes; an uncaught axios error alone takes about 60 KiB
+	maxSearchText = 8 << 10 // in bytes, after redaction
+)
+
+// submitSearch redirects the search box to its results. The box uses POST because a pasted error often contains a key
+// or a lock token, which a URL would leave in the browser's history and in proxy logs.
+func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
+	r.Body = http.MaxBytesReader(w, r.Body, maxSearchForm)
+	err := r.ParseForm()
+	text := requestid.Redact(strings.TrimSpace(r.PostForm.Get("q")))
+	if err != nil || len(text) > maxSearchText {
+		c.render(w, r, http.StatusBadRequest, "problem",
+			errorPage{"Can't search for this text", "It's too long or malformed. Paste only the part that contains the request id."})
+		return
+	}
+
+	if owner, isKey := c.Registry.Principal([]byte(text)); isKey {
+		text = owner.KeyID
+	}
+	query := url.Values{"q": {mask.Name(text)}}
+	http.Redirect(w, r, root(r)+"/?"+query.Encode(), http.StatusSeeOther) //nolint:gosec // a path of ours with an encoded query
+}
