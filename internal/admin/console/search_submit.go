@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	maxSearchForm = 1 << 20 // in bytes; an uncaught axios error alone takes about 60 KiB
-	maxSearchText = 8 << 10 // in bytes, after redaction
+	maxSearchForm = 1 << 20 // form size in bytes; an uncaught axios error alone exceeds 32 KiB
+	maxSearchText = 8 << 10 // text length in bytes, after redaction
 )
 
 // submitSearch redirects the search box to its results. The box uses POST because a pasted error often contains a key
