@@ -81,7 +81,7 @@ func TestPressure_NearlyFullListenerReturns504InsteadOfQueuing(t *testing.T) {
 		g.fillTo(maxWithQueuing, requestText("GET /"))
 		g.get("/").wantUnsent(t, "a request beyond three quarters")
 		g.wantFailed(kind, 1)
-		if got := strings.Join(g.proxy.Warnings(), "; "); !strings.Contains(got, "too few connections for clients") {
+		if got := strings.Join(g.proxy.Warnings(), "; "); !strings.Contains(got, "running out of client connections") {
 			t.Errorf("with a full queue, the warnings are %q, want one about connections", got)
 		}
 
@@ -132,7 +132,7 @@ func TestPressure_SubscriptionsLeaveCapacityForOtherRequests(t *testing.T) {
 	g.wantShortage("all subscriptions fit", "")
 
 	g.get("/events").want(t, "one too many, unannounced", "502")
-	g.wantShortage("one subscription too many", "declare it if it's a load balancer")
+	g.wantShortage("one subscription too many", "if that address is your load balancer")
 	g.get("/events", "Accept: text/event-stream").wantUnsent(t, "one too many")
 	g.do(webSocketRequest).wantUnsent(t, "a WebSocket")
 
