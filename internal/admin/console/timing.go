@@ -29,7 +29,7 @@ func timingOf(e *audit.Entry) Timing {
 
 	t := Timing{Text: report.Times(&e.Event), Note: "Latency is measured up to the response headers."}
 	overhead := report.Overhead(&e.Event)
-	if overhead == report.Unknown {
+	if overhead == report.Unknown || e.Code == eventcode.RequestTimeout {
 		return t
 	}
 
