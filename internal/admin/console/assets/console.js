@@ -80,11 +80,15 @@ if (document.querySelector('[data-live]')) {
   setTimeout(keepFresh, 2000)
 }
 
-// POST keeps the secrets in a pasted error out of the URL. Ids and short names use GET, in case a proxy blocks POST.
+// POST keeps the secrets in a pasted error out of the URL. Ids, names and paths use GET, in case a proxy blocks POST.
 const uuidLength = 36
+const maxLockKeyLength = 128
 const searchForm = document.querySelector('form[role=search]')
 searchForm.addEventListener('submit', () => {
-  searchForm.method = searchForm.elements.q.value.trim().length > uuidLength ? 'post' : 'get'
+  const text = searchForm.elements.q.value.trim()
+  const isOneWord = !/[\s"']/.test(text)
+  const maxTypedLength = isOneWord ? maxLockKeyLength : uuidLength
+  searchForm.method = text.length > maxTypedLength ? 'post' : 'get'
 })
 
 function addCopyButton(text) {
