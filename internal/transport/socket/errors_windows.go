@@ -15,6 +15,7 @@ var unixCodes = map[syscall.Errno]syscall.Errno{
 	windows.WSAECONNABORTED:  syscall.ECONNABORTED,
 	windows.WSAECONNREFUSED:  syscall.ECONNREFUSED,
 	windows.WSAECONNRESET:    syscall.ECONNRESET,
+	windows.WSAEHOSTUNREACH:  syscall.EHOSTUNREACH,
 	windows.WSAEMFILE:        syscall.EMFILE,
 	windows.WSAENETUNREACH:   syscall.ENETUNREACH,
 	windows.WSAENOBUFS:       syscall.ENOBUFS,
