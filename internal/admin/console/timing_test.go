@@ -9,8 +9,7 @@ import (
 func TestTiming_DoesNotBlameAPIForStalledUpload(t *testing.T) {
 	t.Parallel()
 	stalled := audit.Event{Operation: audit.Forward, Status: 408, Code: "request_timeout", DurationMS: 30_101, UpstreamMS: 30_100}
-	const want = "including time spent waiting for the client"
-	if got := timingOf(audit.NewEntry(stalled)); got.Text != want || len(got.Parts) > 0 {
-		t.Errorf("timing of a 408: got %+v, want %q and no chart", got, want)
+	if got := timingOf(audit.NewEntry(stalled)); got.Text != "" || len(got.Parts) > 0 {
+		t.Errorf("timing of a 408: got %+v, want no breakdown and no chart", got)
 	}
 }

@@ -70,8 +70,8 @@ func (s Share) String() string {
 func Times(e *audit.Event) string {
 	overhead := Overhead(e)
 	switch {
-	case e.Code == eventcode.RequestTimeout && e.UpstreamMS > 0: // the event counts the upload as the API's time
-		return "including time spent waiting for the client"
+	case e.Code == eventcode.RequestTimeout: // the event counts the wait for the client as the API's time
+		return ""
 	case overhead != Unknown:
 		return fmt.Sprintf("overhead %s, queue %s, API %s", overhead, MS(e.QueueMS), MS(e.UpstreamMS))
 	case e.QueueMS > 0 && e.UpstreamMS == 0:
