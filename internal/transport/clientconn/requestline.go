@@ -19,7 +19,7 @@ import (
 
 // errBareLF is the error for a request whose lines end with LF instead of CR LF. Without this error, fasthttp would
 // keep waiting for the end of the headers until it timed out.
-var errBareLF = errors.New("a line of the request ends with a bare LF")
+var errBareLF = errors.New("a line in the request ends with a bare LF")
 
 const (
 	// RequestTimeout is the time limit for receiving a request's headers and a small body, and for sending a response.

@@ -30,10 +30,10 @@ func (s *Store) sweepUntil(ctx context.Context) {
 
 		next, removed, err := s.sweep(position)
 		if err != nil {
-			s.log.Error("deleting expired leases failed, will retry", "error", err)
+			s.log.Error("can't delete expired leases; will retry", "error", err)
 		}
 		if err := s.saveLines(); err != nil {
-			s.log.Error("saving the order of waiting requests failed", "error", err)
+			s.log.Error("can't save the lock wait queues", "error", err)
 		}
 
 		position = next
