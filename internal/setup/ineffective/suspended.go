@@ -18,8 +18,8 @@ func (f *finder) suspensions(routes []*routing.Route) {
 	before := len(f.warnings)
 	for _, id := range f.policy.IDs() {
 		if project := f.policy.Project(id); project.Suspension == "true" {
-			text := fmt.Sprintf("suspended: true doesn't fully block the project, because %s still allows it; "+
-				"write suspended: fully to refuse all its requests, or suspended: partly if that is intended", routes[open].Name())
+			text := fmt.Sprintf("suspended: true doesn't fully block the project, because %s still accepts its requests; "+
+				"use \"suspended: fully\" to refuse them all, or \"suspended: partly\" to keep this behavior without the warning", routes[open].Name())
 			f.warnings = append(f.warnings, f.policy.Warning(project.Line, "projects."+id.String(), text))
 		}
 	}

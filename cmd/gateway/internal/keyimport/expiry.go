@@ -13,7 +13,8 @@ import (
 var (
 	errNotADate  = errors.New("expires_at must be a valid date with a four-digit year, like 2030-01-31, 31 Jan 2030 or 2030-01-31 12:00:00+01, or be empty")
 	errAmbiguous = errors.New("expires_at is ambiguous because either the day or the month could come first; format the column like 2030-01-31")
-	errTooEarly  = errors.New("expires_at is so early that it may mean never; leave it empty for no expiry, or use the revoked column")
+	errTooEarly  = errors.New("expires_at is so far in the past that it may be a placeholder for no expiry; " +
+		"leave it empty if the key never expires, or use the revoked column to disable the key")
 )
 
 // parseExpiry returns the zero time for a key that never expires.

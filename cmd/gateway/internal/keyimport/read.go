@@ -123,8 +123,8 @@ func unknownColumn(index int, name string) error {
 	if len(name) < issuedkey.MinAdopted {
 		which += fmt.Sprintf(" (%q)", name)
 	}
-	return fmt.Errorf("%s is unknown; if it marks keys as inactive, convert it to a revoked column, or those keys will work; "+
-		"otherwise remove it, or rename it to one of these: %s", which, strings.Join(columns, ", "))
+	return fmt.Errorf("%s is unknown. If it marks keys as inactive, convert it to a revoked column so that they aren't imported as working keys. "+
+		"Otherwise, remove it or rename it to one of these: %s", which, strings.Join(columns, ", "))
 }
 
 func parseRows(header []string, records []record) (rows []Row, err error) {

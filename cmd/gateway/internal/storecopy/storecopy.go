@@ -66,7 +66,7 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 	}
 	if found := onlyInTarget(source, target); len(found) > 0 {
 		fmt.Fprintf(progress, "warning: the target keeps leases that the source doesn't have. "+
-			"If it was in use before, their holders may have released them since; free only those whose holders have stopped:%s\n", list(found))
+			"If the target was used before, these leases may be stale; free only those whose holders have stopped:%s\n", list(found))
 	}
 	if source.standby {
 		fmt.Fprintln(progress, "warning: the source is a standby or replica, which may be missing the latest leases; copy from its primary if you can")
