@@ -3,6 +3,7 @@ package console
 import (
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"github.com/project-locks/gateway/internal/audit/requestid"
@@ -14,12 +15,15 @@ const (
 	maxSearchText = 8 << 10 // text length in bytes, after redaction
 )
 
+// pathWithQuery matches a path or request line that has a query string, and captures the part before it.
+var pathWithQuery = regexp.MustCompile(`^((?:[A-Z]+ )?/[^\s?]*)\?\S*(?: HTTP/\S+)?$`)
+
 // submitSearch redirects the search box to its results. The box uses POST because a pasted error often contains a key
 // or a lock token, which a URL would leave in the browser's history and in proxy logs.
 func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
 	r.Body = http.MaxBytesReader(w, r.Body, maxSearchForm)
 	err := r.ParseForm()
-	text := requestid.Redact(strings.TrimSpace(r.PostForm.Get("q")))
+	text := redactSearch(r.PostForm.Get("q"))
 	if err != nil || len(text) > maxSearchText {
 		c.render(w, r, http.StatusBadRequest, "problem",
 			errorPage{"Can't search for this text", "It's too long or malformed. Paste only the part that contains the request id."})
@@ -31,4 +35,10 @@ func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
 	}
 	query := url.Values{"q": {mask.Name(text)}}
 	http.Redirect(w, r, root(r)+"/?"+query.Encode(), http.StatusSeeOther) //nolint:gosec // a path of ours with an encoded query
+}
+
+// redactSearch removes the secrets from a search. It drops a path's query string first, because a token there would
+// make the path look like a pasted error.
+func redactSearch(text string) string {
+	return requestid.Redact(pathWithQuery.ReplaceAllString(strings.TrimSpace(text), "$1"))
 }

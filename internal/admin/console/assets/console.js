@@ -88,7 +88,8 @@ searchForm.addEventListener('submit', () => {
   const text = searchForm.elements.q.value.trim()
   const isOneWord = !/[\s"']/.test(text)
   const maxTypedLength = isOneWord ? maxLockKeyLength : uuidLength
-  searchForm.method = text.length > maxTypedLength ? 'post' : 'get'
+  const mayHaveKey = /lockgw_|eyJ|\?.*=/.test(text) // an issued key, a signed key or a query string
+  searchForm.method = mayHaveKey || text.length > maxTypedLength ? 'post' : 'get'
 })
 
 function addCopyButton(text) {
