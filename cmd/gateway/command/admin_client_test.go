@@ -40,7 +40,7 @@ func TestAdmin_AcceptsOnlyKnownHosts(t *testing.T) {
 func TestAdmin_RefusesCrossOriginWrites(t *testing.T) {
 	g := startGateway(t, nil)
 	for origin, want := range map[string]int{"http://attacker.example": http.StatusForbidden, "http://127.0.0.1:9090": http.StatusNotFound} {
-		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "http://127.0.0.1:9090/", nil)
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "http://127.0.0.1:9090/no-such-page", nil)
 		request.Header.Set("Origin", origin)
 		response := httptest.NewRecorder()
 		g.Admin().ServeHTTP(response, request)
