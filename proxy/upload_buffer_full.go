@@ -15,7 +15,7 @@ const maxUploadRetrySeconds = 30
 // upload says little about its speed, because a few round trips or one lost packet can account for most of that time.
 const maxExtrapolation = 5
 
-// buffersFull returns the error for an upload that ran out of buffer memory after received bytes. Retry-After estimates
+// buffersFull returns the error for an upload that ran out of buffer memory partway through. Retry-After estimates
 // how long the whole upload would take, because slow uploads that retry sooner refill the memory before any can finish.
 //
 // The elapsed time excludes the first page, so that a delay before the body doesn't make a fast upload look slow.

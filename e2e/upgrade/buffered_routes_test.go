@@ -15,7 +15,7 @@ import (
 )
 
 // TestPreviousRelease_SharesBufferedRoutes covers a route's buffer_body field, which 0.23.0 added. Both releases must
-// apply it, and show why the other one refused a body.
+// apply it, and each must show why the other one refused a body.
 func TestPreviousRelease_SharesBufferedRoutes(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -44,7 +44,7 @@ func TestPreviousRelease_SharesBufferedRoutes(t *testing.T) {
 	}
 }
 
-// wantUploadStatus sends a POST request that ends with rest, which holds the last headers and any body.
+// wantUploadStatus sends a POST request that ends with rest, which holds the remaining headers and any body.
 func wantUploadStatus(t *testing.T, g *harness.Gateway, rest string, want int) {
 	t.Helper()
 	conn := harness.Connect(t, g)

@@ -13,7 +13,7 @@ import (
 // If another instance serves the requests, nothing is logged, so the advice is the only way to find the cause.
 func TestStatus_AdviceForFailingInstanceLeadsToTheCause(t *testing.T) {
 	if advice := health.InstanceFailing.Advice; !strings.Contains(advice, "gateway check") {
-		t.Fatalf("got the advice %q, want it to name gateway check", advice)
+		t.Fatalf("got advice %q, want it to mention gateway check", advice)
 	}
 
 	untrusted := httptest.NewTLSServer(nil)

@@ -18,7 +18,7 @@ const (
 // pathWithQuery matches a path or request line that has a query string, and captures the part before it.
 var pathWithQuery = regexp.MustCompile(`^((?:[A-Z]+ )?/[^\s?]*)\?\S*(?: HTTP/\S+)?$`)
 
-// submitSearch redirects the search box to its results. The box uses POST because a pasted error often contains a key
+// submitSearch redirects a submitted search to its results. The form uses POST because a pasted error often contains a key
 // or a lock token, which a URL would leave in the browser's history and in proxy logs.
 func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
 	r.Body = http.MaxBytesReader(w, r.Body, maxSearchForm)
@@ -34,7 +34,7 @@ func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
 		text = owner.KeyID
 	}
 	query := url.Values{"q": {mask.Name(text)}}
-	http.Redirect(w, r, root(r)+"/?"+query.Encode(), http.StatusSeeOther) //nolint:gosec // a path of ours with an encoded query
+	http.Redirect(w, r, root(r)+"/?"+query.Encode(), http.StatusSeeOther) //nolint:gosec // a local path with an encoded query
 }
 
 // redactSearch removes the secrets from a search. It drops a path's query string first, because a token there would

@@ -70,7 +70,7 @@ func (s Share) String() string {
 func Times(e *audit.Event) string {
 	overhead := Overhead(e)
 	switch {
-	case e.Code == eventcode.RequestTimeout: // the event counts the wait for the client as the API's time
+	case e.Code == eventcode.RequestTimeout: // the event attributes time spent waiting for the client to the API
 		return ""
 	case overhead != Unknown:
 		return fmt.Sprintf("overhead %s, queue %s, API %s", overhead, MS(e.QueueMS), MS(e.UpstreamMS))

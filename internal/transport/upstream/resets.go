@@ -14,7 +14,7 @@ import (
 // therefore acts only if c was sitting idle during an earlier reset, which is rare while other requests are succeeding.
 //
 // It closes connections at most once per maxAge, because they are replaced that often anyway. In between, it only makes
-// the next request open a connection to replace c. Consecutive requests then reuse that one, because Idle prefers the
+// the next request open a connection to replace c. Sequential requests then reuse that one, because Idle prefers the
 // most recently used.
 func (p *Pool) NoteReset(c *Conn, sentAt time.Time) {
 	p.mu.Lock()
@@ -37,7 +37,7 @@ func (p *Pool) NoteReset(c *Conn, sentAt time.Time) {
 	p.closeOlder(c.AsReset())
 }
 
-// Reset describes a connection that was reset. The zero value means that there was none.
+// Reset describes a connection that was reset. The zero value means that no reset occurred.
 type Reset struct {
 	instance  *instance
 	idleSince time.Time
@@ -46,8 +46,8 @@ type Reset struct {
 // AsReset describes c for Pool.NoteRetrySuccess. Call it before Release.
 func (c *Conn) AsReset() Reset { return Reset{c.instance, c.idleSince} }
 
-// NoteRetrySuccess records that a request got a response when it was retried after r. The connection was therefore at fault
-// rather than the endpoint, so NoteRetrySuccess closes those that have been idle for longer.
+// NoteRetrySuccess records that a request got a response when it was retried after r. This means that the connection
+// was at fault, not the endpoint, so it closes the connections that have been idle for longer than that one.
 func (p *Pool) NoteRetrySuccess(r Reset) {
 	if r.instance == nil {
 		return

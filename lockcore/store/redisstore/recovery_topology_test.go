@@ -96,7 +96,7 @@ func TestTopology_LeasesAreRestoredIfAddressChangesDuringCheck(t *testing.T) {
 	}
 }
 
-// A new watcher would find no epoch in the node's next slot and take the node for a new one.
+// A new watcher would find no epoch in the node's next slot and mistake the node for a new one.
 func TestTopology_PauseContinuesIfEpochSlotMovesDuringCheck(t *testing.T) {
 	t.Parallel()
 	c := newClusterFixture(t, redistest.StartCluster(t))
