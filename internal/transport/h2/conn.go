@@ -76,7 +76,7 @@ type Conn struct {
 func NewConn(conn net.Conn, start []byte, config Config) *Conn {
 	c := &Conn{config: config, wire: newWire(conn, start, config.IsRetired), server: new(http2.Server)} //nolint:staticcheck // see below
 	if !config.IsShared {
-		c.pacer = newPacedConn(c.wire, func() { c.closeStalled("a stream has neither started nor ended") })
+		c.pacer = newPacedConn(c.wire, func() { c.closeStalled("timed out waiting for a stream to start or end") })
 	}
 
 	c.base = &http.Server{ //nolint:gosec // it reads no HTTP/1.1 headers
