@@ -59,8 +59,8 @@ func (c *Console) submitFilters(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, root(r)+"/requests?"+filters.Encode(), http.StatusSeeOther) //nolint:gosec // a local path with an encoded query
 }
 
-// refuseFilters explains an invalid filter without a redirect, because its value may be a secret in the wrong field. It
-// clears the fields that contain secrets.
+// refuseFilters shows the form again with the error, clearing any fields that contain secrets. It doesn't redirect,
+// because the invalid value may be a secret pasted into the wrong field.
 func (c *Console) refuseFilters(w http.ResponseWriter, r *http.Request, filters url.Values, invalid error) {
 	for name := range filters {
 		if value := filters.Get(name); mask.HasKey(value) || c.withoutKey(redactSearch(value)) != value {

@@ -25,7 +25,8 @@ const (
 
 // Advice for notices, which would otherwise say to bring the store back online.
 const (
-	caveats        = " With Sentinel, skip that and check which primary each sentinel reports. Avoid restarting the gateway if Redis may have lost leases."
+	caveats = " With Sentinel, don't change the address or promote a replica, but check which primary each sentinel reports. " +
+		"Avoid restarting the gateway if Redis may have lost leases."
 	readOnlyAdvice = "Unless a failover is in progress, connect to the primary." + caveats
 	writableAdvice = "Connect to the primary, or promote the replica once no gateway uses the primary. " +
 		"If the replica has granted locks, stop their holders first." + caveats
