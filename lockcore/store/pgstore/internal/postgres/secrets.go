@@ -1,0 +1,98 @@
+package postgres
+
+// This file follows a password or a CA that is rotated in its file. pgx reads those files only when it parses the URL.
+//
+// libpq reads them for each connection. We read them only after a refusal, and keep the result only if it connects. That
+// way, a file that is half written or ahead of the server can't stop a pool that works.
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// secrets are the only settings that can change while a pool is open.
+type secrets struct {
+	password string
+	roots    *x509.CertPool
+	verifyCA func([][]byte, [][]*x509.Certificate) error // for sslmode=verify-ca; it has its own reference to the roots
+}
+
+// trialKey is the context key for secrets that haven't connected yet.
+type trialKey struct{}
+
+// acquire takes a connection from the pool. If connecting is refused and the files have changed, it tries them once.
+// The pool drops a refusal that arrives after ctx ends, so a rotation is missed while every call gives up that early.
+func (db *DB) acquire(ctx context.Context) (*pgxpool.Conn, error) {
+	used := db.secrets.Load()
+	pooled, err := db.pool.Acquire(ctx)
+	if err != nil && isRefusal(err) {
+		if trial := db.reread(used); trial.password != used.password || !trial.roots.Equal(used.roots) {
+			return db.pool.Acquire(context.WithValue(ctx, trialKey{}, trial))
+		}
+	}
+	return pooled, err
+}
+
+// isRefusal reports whether the server rejected us, or we rejected its CA. Any error code counts, because poolers and
+// authentication methods differ in theirs.
+func isRefusal(err error) bool {
+	_, isUnknown := errors.AsType[x509.UnknownAuthorityError](err)
+	_, isInvalid := errors.AsType[x509.CertificateInvalidError](err) // such as an expired CA
+	return Code(err) != "" || isUnknown || isInvalid
+}
+
+// reread returns the secrets that the files contain now. It returns used if a file is unusable, or if a service file now
+// describes another database.
+func (db *DB) reread(used *secrets) *secrets {
+	parsed, err := parse(db.url)
+	if err != nil {
+		return used
+	}
+
+	now, first := parsed.ConnConfig, db.pool.Config().ConnConfig
+	if now.Host != first.Host || now.Port != first.Port || now.Database != first.Database || now.User != first.User {
+		return used
+	}
+	return used.updatedFrom(&now.Config)
+}
+
+// updatedFrom returns a copy of s with the secrets in c. It keeps any that c lacks.
+func (s secrets) updatedFrom(c *pgconn.Config) *secrets {
+	s.password = cmp.Or(c.Password, s.password)
+	if configs := tlsConfigs(c); len(configs) > 0 && configs[0].RootCAs != nil {
+		s.roots, s.verifyCA = configs[0].RootCAs, configs[0].VerifyPeerCertificate
+	}
+	return &s
+}
+
+// applyTo sets the secrets for one connection attempt. It never turns verification off.
+func (s secrets) applyTo(c *pgconn.Config) {
+	c.Password = s.password
+	for _, config := range tlsConfigs(c) {
+		config.RootCAs = s.roots
+		if s.verifyCA != nil {
+			config.VerifyPeerCertificate = s.verifyCA
+		}
+	}
+}
+
+// secretsFor returns the secrets for a connection attempt.
+func (db *DB) secretsFor(ctx context.Context) *secrets {
+	trial, _ := ctx.Value(trialKey{}).(*secrets)
+	return cmp.Or(trial, db.secrets.Load())
+}
+
+func tlsConfigs(c *pgconn.Config) (configs []*tls.Config) {
+	for _, host := range append([]*pgconn.FallbackConfig{{TLSConfig: c.TLSConfig}}, c.Fallbacks...) {
+		if host.TLSConfig != nil {
+			configs = append(configs, host.TLSConfig)
+		}
+	}
+	return configs
+}
