@@ -80,7 +80,7 @@ func (c *command) execute(ctx context.Context) error {
 			late = time.After(time.Second)
 		case <-late:
 			c.withoutBlocking(func() {
-				c.note("the command exited, but processes it started are still running: waiting for them")
+				c.note("the command exited but left %s running: waiting for it, so the lock stays held", c.helper())
 			})
 		case <-ticker.C:
 			c.stopIfNeeded(ctx)
@@ -157,13 +157,16 @@ func (c *command) whyTimedOut() string {
 	if !c.exited {
 		return fmt.Sprintf("timed out after %v, stopping the command", c.Timeout)
 	}
-
-	helper := "a helper process"
-	if name := c.holder.Leftover(); name != "" {
-		helper += " (" + name + ")"
-	}
 	return fmt.Sprintf("timed out after %v: the command exited with %d but left %s running. Stopping it now. "+
-		"Have the command stop its helpers, or start them with %s if they should keep running", c.Timeout, c.code, helper, subprocess.DaemonAdvice)
+		"Have the command stop its helpers, or start them with %s if they should keep running", c.Timeout, c.code, c.helper(), subprocess.DaemonAdvice)
+}
+
+// helper describes a process that outlived the command.
+func (c *command) helper() string {
+	if name := c.holder.Leftover(); name != "" {
+		return "a helper process (" + name + ")"
+	}
+	return "a helper process"
 }
 
 // stop prints the reason, asks the command to exit, and starts the grace period. "gateway run" will exit with the given code.
