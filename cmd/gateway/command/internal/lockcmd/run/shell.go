@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/project-locks/gateway/cmd/gateway/command/internal/lockcmd/subprocess"
 	"github.com/project-locks/gateway/internal/text/shell"
 )
 
@@ -23,7 +24,7 @@ var assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
 // checkCommand returns a message and exit code if the command can't be started. Otherwise the code is 0.
 func (o Options) checkCommand() (text string, code int) {
 	name := o.Command[0]
-	_, err := exec.LookPath(name)
+	err := subprocess.FindCommand(name)
 	if err == nil && !isNoOpBuiltIn(o.Command) {
 		return "", 0
 	}

@@ -52,6 +52,13 @@ func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
 	return h, ctx
 }
 
+// FindCommand returns an error if there is no executable file for the command. It refuses one that was found relative to
+// the working directory, because Windows searches that directory even if PATH doesn't list it.
+func FindCommand(name string) error {
+	_, err := exec.LookPath(name)
+	return err
+}
+
 // Start starts the command unless the context returned by [Attach] is done. It must be called only once. The channel
 // receives the exit code.
 func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int, error) {
