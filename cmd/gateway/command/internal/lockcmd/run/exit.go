@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"strconv"
 	"syscall"
+
+	"github.com/project-locks/gateway/cmd/gateway/command/internal/lockcmd/subprocess"
 )
 
 // Exit codes of "gateway run". Any other code comes from the command.
@@ -39,14 +41,15 @@ func explain(err error, command string) (text string, code int) {
 	_, notFound := errors.AsType[*exec.Error](err)
 
 	switch {
-	case !notFound && errors.Is(err, fs.ErrNotExist): // the command's file was found, so what's missing is its interpreter
-		return command + " can't be run: the interpreter on its first line doesn't exist, perhaps because the file has CRLF line endings", exitCannotRun
+	case errors.Is(err, fs.ErrNotExist) && subprocess.FindCommand(command) == nil: // look again: it may have been removed during the wait
+		return command + " can't be run: its interpreter doesn't exist. If it's a script, check its first line and look for CRLF line endings. " +
+			"If it's a binary, it may need another C library, like glibc on Alpine", exitCannotRun
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, fs.ErrNotExist):
 		return command + ": command not found", exitNotFound
 	case errors.Is(err, fs.ErrPermission):
 		return command + " isn't executable: fix it with chmod +x", exitCannotRun
 	case errors.Is(err, syscall.ENOEXEC):
-		return command + " can't be run: the first line of a script must specify its interpreter, like #!/bin/sh", exitCannotRun
+		return command + " can't be run: it's either a script without a first line like #!/bin/sh, or a binary for another processor or system", exitCannotRun
 	case notStarted, notFound:
 		return err.Error(), exitCannotRun
 	}
