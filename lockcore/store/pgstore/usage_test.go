@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"crypto/rand"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -106,15 +107,18 @@ func faultyServer(t *testing.T, db pgtest.Database) usagetest.Server {
 			}
 		}
 	}
-	forEachTable("CREATE TABLE saved_NAME (LIKE gateway_audit.NAME)")
+	forEachTable("CREATE TABLE saved_NAME (snapshot int, saved gateway_audit.NAME)")
+	snapshots := 0
 
 	return usagetest.Server{
 		Location: usage.Location{Usage: tables.Usage(), Lists: tables.Lists()},
 		Empty:    func() { forEachTable("DELETE FROM gateway_audit.NAME") },
 		Snapshot: func() func() {
-			forEachTable("DELETE FROM saved_NAME; INSERT INTO saved_NAME TABLE gateway_audit.NAME")
+			snapshots++
+			id := strconv.Itoa(snapshots)
+			forEachTable("INSERT INTO saved_NAME SELECT " + id + ", saved FROM gateway_audit.NAME saved")
 			return func() {
-				forEachTable("DELETE FROM gateway_audit.NAME; INSERT INTO gateway_audit.NAME TABLE saved_NAME")
+				forEachTable("DELETE FROM gateway_audit.NAME; INSERT INTO gateway_audit.NAME SELECT (saved).* FROM saved_NAME WHERE snapshot = " + id)
 			}
 		},
 		SetFull: func(full bool) { // as on a full disk, no row can be written

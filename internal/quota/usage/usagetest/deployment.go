@@ -128,6 +128,13 @@ func (d *deployment) serve(length time.Duration) {
 
 func (d *deployment) setFull(full bool) { d.outside.run(func() { d.servers[0].SetFull(full) }) }
 
+// snapshot saves the server's data and returns a function that restores it.
+func (d *deployment) snapshot() func() {
+	var restore func()
+	d.outside.run(func() { restore = d.servers[0].Snapshot() })
+	return func() { d.outside.run(restore) }
+}
+
 // move switches to the other server and empties it.
 func (d *deployment) move() {
 	d.servers[0], d.servers[1] = d.servers[1], d.servers[0]

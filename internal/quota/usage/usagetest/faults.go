@@ -15,7 +15,7 @@ import (
 type Server struct {
 	usage.Location
 	Empty    func()
-	Snapshot func() (restore func())
+	Snapshot func() (restore func()) // a later snapshot must not replace an earlier one
 	SetFull  func(bool)
 }
 
@@ -36,6 +36,7 @@ var events = []struct {
 	{"a gateway that stops while the store is full", false, (*deployment).stopWhileFull},
 	{"an emptied store", false, (*deployment).emptyStore},
 	{"an old snapshot", false, (*deployment).restoreSnapshot},
+	{"a former primary that returns for a while", false, (*deployment).visitFormerPrimary},
 	{"a moved history", false, (*deployment).moveWithoutCopy},
 	{"a restored backup", false, (*deployment).restoreBackup},
 }
@@ -182,13 +183,39 @@ func (d *deployment) emptyStore() {
 
 // restoreSnapshot restores a snapshot that may be older than the running gateways.
 func (d *deployment) restoreSnapshot() {
-	var restore func()
-	d.outside.run(func() { restore = d.servers[0].Snapshot() })
+	restore := d.snapshot()
 	if d.oneIn(2) {
 		d.rollingRestart()
 	}
 	d.serve(2*time.Minute + d.upTo(3*time.Minute))
-	d.injectFault(func() { d.outside.run(restore) })
+	d.injectFault(restore)
+}
+
+// visitFormerPrimary sends one or both gateways to a server that was replaced minutes ago, and then back to the current
+// one. Each server keeps its data while the gateways use the other.
+func (d *deployment) visitFormerPrimary() {
+	useFormer := d.snapshot()
+
+	// The first visit is short, so the gateways return with entries that the current server already has.
+	for _, longestStay := range []time.Duration{20 * time.Second, 3 * time.Minute} {
+		d.serve(2*time.Minute + d.upTo(time.Minute))
+		d.wait(d.upTo(20 * time.Second))
+		useCurrent := d.snapshot()
+
+		useFormer()
+		d.gateways[1].link.cut.Store(d.oneIn(2))
+		d.serve(5*time.Second + d.upTo(longestStay))
+		if d.oneIn(4) {
+			d.killOne()
+		}
+		useFormer = d.snapshot()
+
+		useCurrent()
+		d.gateways[1].link.cut.Store(false)
+		if d.oneIn(2) {
+			return
+		}
+	}
 }
 
 // moveWithoutCopy moves to an empty server. Half of the time, it copies the usage later.
