@@ -59,6 +59,23 @@ func TestRegistry_ReconnectsOnlyWhenAskedOrServerIsReadOnly(t *testing.T) {
 	})
 }
 
+func TestRegistry_AllConnectionsLeaveFormerPrimary(t *testing.T) {
+	t.Parallel()
+	former := pgtest.Start(t)
+	promoted := former.StartStandby(t)
+	name := relay.NewName(t, former.Addr)
+	s := registryAt(t, former.URLAt(name.Addr))
+	changestest.Fill(t, s, 1)
+	changestest.Read(t, s, changes.Query{Follows: true})
+	changestest.Read(t, s, changes.Query{})
+
+	promoted.Until(t, "SELECT FROM pg_tables WHERE schemaname = 'gateway_registry'")
+	promoted.Promote(t)
+	name.MoveTo(promoted.Addr)
+	changestest.Read(t, s, changes.Query{Probes: true})
+	former.Until(t, noGatewaySessions)
+}
+
 func TestRegistry_WaitsHalfTheTimeoutForSilentHost(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)

@@ -31,12 +31,15 @@ type trialKey struct{}
 func (db *DB) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 	used := db.secrets.Load()
 	pooled, err := db.pool.Acquire(ctx)
-	if err != nil && isRefusal(err) {
-		if trial := db.reread(used); trial.password != used.password || !trial.roots.Equal(used.roots) {
-			return db.pool.Acquire(context.WithValue(ctx, trialKey{}, trial))
-		}
+	if err == nil || !isRefusal(err) {
+		return pooled, err
 	}
-	return pooled, err
+
+	trial := db.reread(used)
+	if trial.password == used.password && trial.roots.Equal(used.roots) {
+		return nil, err
+	}
+	return db.pool.Acquire(context.WithValue(ctx, trialKey{}, trial))
 }
 
 // isRefusal reports whether the server rejected us, or we rejected its CA. Any error code counts, because poolers and
@@ -55,8 +58,11 @@ func (db *DB) reread(used *secrets) *secrets {
 		return used
 	}
 
-	now, first := parsed.ConnConfig, db.pool.Config().ConnConfig
-	if now.Host != first.Host || now.Port != first.Port || now.Database != first.Database || now.User != first.User {
+	now := parsed.ConnConfig
+	first := db.pool.Config().ConnConfig
+	isSameServer := now.Host == first.Host && now.Port == first.Port
+	isSameLogin := now.Database == first.Database && now.User == first.User
+	if !isSameServer || !isSameLogin {
 		return used
 	}
 	return used.updatedFrom(&now.Config)
@@ -66,7 +72,8 @@ func (db *DB) reread(used *secrets) *secrets {
 func (s secrets) updatedFrom(c *pgconn.Config) *secrets {
 	s.password = cmp.Or(c.Password, s.password)
 	if configs := tlsConfigs(c); len(configs) > 0 && configs[0].RootCAs != nil {
-		s.roots, s.verifyCA = configs[0].RootCAs, configs[0].VerifyPeerCertificate
+		s.roots = configs[0].RootCAs
+		s.verifyCA = configs[0].VerifyPeerCertificate
 	}
 	return &s
 }
@@ -77,7 +84,7 @@ func (s secrets) applyTo(c *pgconn.Config) {
 	for _, config := range tlsConfigs(c) {
 		config.RootCAs = s.roots
 		if s.verifyCA != nil {
-			config.VerifyPeerCertificate = s.verifyCA
+			config.VerifyPeerCertificate = s.verifyCA //nolint:gosec // pgx sets no ClientSessionCache, so no session is resumed
 		}
 	}
 }
@@ -86,6 +93,13 @@ func (s secrets) applyTo(c *pgconn.Config) {
 func (db *DB) secretsFor(ctx context.Context) *secrets {
 	trial, _ := ctx.Value(trialKey{}).(*secrets)
 	return cmp.Or(trial, db.secrets.Load())
+}
+
+// keepTrial saves the secrets of a successful connection attempt for later attempts.
+func (db *DB) keepTrial(ctx context.Context) {
+	if trial, ok := ctx.Value(trialKey{}).(*secrets); ok {
+		db.secrets.Store(trial)
+	}
 }
 
 func tlsConfigs(c *pgconn.Config) (configs []*tls.Config) {
