@@ -60,8 +60,10 @@ func TestTLS_AcceptsCertificateForNodeOrURLHost(t *testing.T) {
 		{"other.example", "gateway.example", config.RootCAs, "<nil>"},
 		{"other.example", "192.0.2.1", config.RootCAs, "not other.example"},
 		{"other.example", "other.example", config.RootCAs, "not other.example"},
-		{"gateway.example", "192.0.2.1", x509.NewCertPool(), "GATEWAY_REDIS_TLS_CA"},
-		{"gateway.example", "gateway.example", x509.NewCertPool(), "GATEWAY_REDIS_TLS_CA"},
+		{"gateway.example", "192.0.2.1", nil, "set GATEWAY_REDIS_TLS_CA"},
+		{"gateway.example", "gateway.example", nil, "set GATEWAY_REDIS_TLS_CA"},
+		{"gateway.example", "192.0.2.1", x509.NewCertPool(), "restart the gateway"},
+		{"gateway.example", "gateway.example", x509.NewCertPool(), "restart the gateway"},
 	} {
 		plain, err := dialer(nil, timeout)(t.Context(), "tcp", addr)
 		must(t, err)
@@ -70,6 +72,18 @@ func TestTLS_AcceptsCertificateForNodeOrURLHost(t *testing.T) {
 			t.Errorf("handshake with URL host %s and announced host %s: got error %v, want %s", c.urlHost, c.announced, err, c.want)
 		}
 		_ = plain.Close()
+	}
+}
+
+// A CA that is renewed with the same key still matches the server's certificate, so the error is that it has expired.
+func TestExplainCA_MentionsRestartOnlyIfTheCAExpired(t *testing.T) {
+	t.Parallel()
+	for _, isCA := range []bool{true, false} {
+		expired := x509.CertificateInvalidError{Cert: &x509.Certificate{IsCA: isCA}, Reason: x509.Expired}
+		err := explainCA(&tls.CertificateVerificationError{Err: expired}, &tls.Config{RootCAs: x509.NewCertPool()})
+		if got := strings.Contains(err.Error(), "restart the gateway"); got != isCA {
+			t.Errorf("expired certificate with IsCA=%t: got %q, want a restart to be mentioned only for a CA", isCA, err)
+		}
 	}
 }
 
