@@ -20,7 +20,7 @@ import (
 type secrets struct {
 	password string
 	roots    *x509.CertPool
-	verifyCA func([][]byte, [][]*x509.Certificate) error // for sslmode=verify-ca; it has its own reference to the roots
+	verifyCA func([][]byte, [][]*x509.Certificate) error // the verifier for sslmode=verify-ca, which keeps its own reference to the roots
 }
 
 // trialKey is the context key for secrets that haven't connected yet.
