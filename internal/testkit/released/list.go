@@ -7,7 +7,7 @@ import "slices"
 var releases = []string{
 	"cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1", "a5b2e2d1", "2ec8a79e", "789f0bcd", "d85769ed", "104342ea",
 	"4aff86e2", "7e5c0088", "9aa1d19f", "ea9607cc", "e8b45e3d", "10d34ef4", "bf17952d", "34bd0867", "fb7b5f39", "985802d4",
-	"6a091f57",
+	"6a091f57", "4225b4a0",
 }
 
 // The first release that stored each kind of data.
