@@ -16,7 +16,7 @@ import (
 )
 
 // previousRelease is the commit of the previous release, which must be able to share a store with this version.
-const previousRelease = "6a091f57"
+const previousRelease = "4225b4a0"
 
 var binary string // set by Suite.Run
 
