@@ -56,7 +56,8 @@ func TestExporter_UsesTLSAsSpecified(t *testing.T) {
 		wantTLS   bool
 	}{
 		{"", httpDefault, false},
-		{"INSECURE=false", httpDefault, false},
+		{"INSECURE=true", httpDefault, false},
+		{"INSECURE=false", httpDefault, true},
 		{"METRICS_ENDPOINT=https://localhost:PORT", httpDefault, false},
 		{"CERTIFICATE=missing.pem", httpDefault, true},
 		{"TRACES_CLIENT_CERTIFICATE=missing.pem", httpDefault, true},
@@ -65,7 +66,7 @@ func TestExporter_UsesTLSAsSpecified(t *testing.T) {
 		{"TRACES_ENDPOINT=https://127.0.0.1:PORT", anyPort, true},
 
 		{"PROTOCOL=grpc", grpcDefault, false},
-		{"PROTOCOL=grpc TRACES_INSECURE=false", grpcDefault, false},
+		{"PROTOCOL=grpc TRACES_INSECURE=false", grpcDefault, true},
 		{"PROTOCOL=grpc TRACES_CERTIFICATE=missing.pem", grpcDefault, true},
 		{"PROTOCOL=grpc CLIENT_CERTIFICATE=missing.pem", grpcDefault, true},
 		{"PROTOCOL=grpc ENDPOINT=http://127.0.0.1:PORT", anyPort, false},
