@@ -80,7 +80,7 @@ func (c *command) execute(ctx context.Context) error {
 			late = time.After(time.Second)
 		case <-late:
 			c.withoutBlocking(func() {
-				c.note("the command exited but left %s running: waiting for it, so the lock stays held", c.helper())
+				c.note("the command exited but left %s running: waiting for it to exit", c.helper())
 			})
 		case <-ticker.C:
 			c.stopIfNeeded(ctx)
@@ -133,6 +133,7 @@ func (c *command) environment() (environ []string) {
 // was killed. It's called periodically while the command runs.
 func (c *command) stopIfNeeded(ctx context.Context) {
 	left := c.lease.Remaining()
+
 	switch {
 	case ctx.Err() != nil: // gateway run was killed
 		c.holder.Kill()
@@ -150,6 +151,7 @@ func (c *command) stopIfNeeded(ctx context.Context) {
 	case c.Timeout > 0 && time.Since(c.started) >= c.Timeout:
 		c.stop(exitTimeout, c.whyTimedOut())
 	}
+
 	c.lastLeft = left
 }
 
