@@ -5,16 +5,19 @@ import { InvalidResponse } from './failures.js'
 const maxSlots = 100
 
 /**
- * Throws if the `slots` option is set but invalid.
- * @param {unknown} slots
+ * Returns the `slots` option as a number, or undefined if it isn't set. Throws if it's invalid.
+ * @param {unknown} value a number, or a string from the environment
  * @param {boolean} isJob
  */
-export function checkSlots(slots, isJob) {
-  if (slots === undefined) return
+export function parseSlots(value, isJob) {
+  if (value === undefined) return undefined
+
+  const slots = typeof value === 'string' ? Number(value) : value
   if (!Number.isInteger(slots) || Number(slots) < 1 || Number(slots) > maxSlots) {
     throw new TypeError(`slots has to be a whole number from 1 to ${maxSlots}`)
   }
   if (isJob) throw new TypeError("slots isn't for once, since each holder would run the job")
+  return slots
 }
 
 /**
