@@ -40,10 +40,14 @@ func explain(err error, command string) (text string, code int) {
 	_, notStarted := errors.AsType[*fs.PathError](err)
 	_, notFound := errors.AsType[*exec.Error](err)
 
+	// The system reports a missing interpreter as a missing command, so check whether the command's file exists.
+	_, lookupErr := subprocess.LookPath(command)
+	lacksInterpreter := errors.Is(err, fs.ErrNotExist) && lookupErr == nil
+
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && subprocess.FindCommand(command) == nil: // look again: it may have been removed during the wait
+	case lacksInterpreter:
 		return command + " can't be run: its interpreter doesn't exist. If it's a script, check its first line and look for CRLF line endings. " +
-			"If it's a binary, it may need another C library, like glibc on Alpine", exitCannotRun
+			"If it's a binary, it may be built for another C library (glibc or musl) or processor", exitCannotRun
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, fs.ErrNotExist):
 		return command + ": command not found", exitNotFound
 	case errors.Is(err, fs.ErrPermission):

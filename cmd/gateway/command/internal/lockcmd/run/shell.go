@@ -24,7 +24,7 @@ var assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
 // checkCommand returns a message and exit code if the command can't be started. Otherwise the code is 0.
 func (o Options) checkCommand() (text string, code int) {
 	name := o.Command[0]
-	err := subprocess.FindCommand(name)
+	_, err := subprocess.LookPath(name)
 	if err == nil && !isNoOpBuiltIn(o.Command) {
 		return "", 0
 	}

@@ -106,21 +106,6 @@ func (h *Holder) forward(s syscall.Signal) {
 	}
 }
 
-// FindCommand returns an error if there is no executable file for the command.
-func FindCommand(name string) error {
-	_, err := exec.LookPath(name)
-	return allowRelativePATH(err)
-}
-
-// allowRelativePATH ignores the error for a command that was found through a relative PATH entry, like
-// node_modules/.bin. A shell would run such a command.
-func allowRelativePATH(err error) error {
-	if errors.Is(err, exec.ErrDot) {
-		return nil
-	}
-	return err
-}
-
 // Start starts the command unless the context returned by [Attach] is done. It must be called only once. The channel
 // receives the command's exit code, or 128 plus the signal number if it was killed by a signal.
 func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int, error) {
@@ -130,8 +115,13 @@ func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int,
 		return nil, context.Cause(ctx)
 	}
 
-	cmd := exec.CommandContext(context.WithoutCancel(ctx), args[0], args[1:]...) //nolint:gosec // what the user wants to run
-	cmd.Err = allowRelativePATH(cmd.Err)
+	program, err := LookPath(args[0])
+	if err != nil {
+		return nil, err
+	}
+
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), program) //nolint:gosec // what the user wants to run
+	cmd.Args = args
 	cmd.Stdin = os.Stdin
 	cmd.Stdout = os.Stdout
 	cmd.Stderr = os.Stderr
@@ -152,7 +142,7 @@ func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int,
 		}
 	}()
 
-	err := <-started
+	err = <-started
 	ignoreOutputStop(true)
 	if err != nil {
 		h.terminal.take() // the new process took the terminal before it failed to run the command

@@ -52,12 +52,9 @@ func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
 	return h, ctx
 }
 
-// FindCommand returns an error if there is no executable file for the command. It refuses one that was found relative to
-// the working directory, because Windows searches that directory even if PATH doesn't list it.
-func FindCommand(name string) error {
-	_, err := exec.LookPath(name)
-	return err
-}
+// LookPath returns the path of a command's executable file. It refuses one that was found relative to the working
+// directory, because Windows searches that directory even if PATH doesn't list it.
+func LookPath(name string) (string, error) { return exec.LookPath(name) }
 
 // Start starts the command unless the context returned by [Attach] is done. It must be called only once. The channel
 // receives the exit code.
