@@ -78,3 +78,32 @@ func TestWindows_CreditAndConcurrencyWarnings(t *testing.T) {
 		costly + "default: {routes: {/: {credits_per_hour: 5}}}":     "",
 	})
 }
+
+func TestWindows_CreditLimitOnAGroupNeedsOneRouteWithACost(t *testing.T) {
+	const limit = "\ndefault: {routes: {search: {credits_per_hour: 5}}}"
+	wantWarnings(t, map[string]string{
+		"routes: {/a: {cost: 5, limit_groups: search}, /b: {cost: 0, limit_groups: search}}" + limit: "",
+		"routes: {/a: {cost: 0, limit_groups: search}, /b: {cost: 5, limit_groups: search}}" + limit: "",
+		"routes: {/a: {cost: 0, limit_groups: search}, /search: {cost: 5}}" + limit:                  "2: credits_per_hour has no effect",
+	})
+}
+
+// BenchmarkParse_CreditLimits should scale linearly with the number of routes.
+func BenchmarkParse_CreditLimits(b *testing.B) {
+	for _, count := range []int{1_000, 10_000} {
+		var routes, limits strings.Builder
+		for i := range count {
+			fmt.Fprintf(&routes, "  /r%d: {cost: 1}\n", i)
+			fmt.Fprintf(&limits, "    /r%d: {credits_per_hour: 5}\n", i)
+		}
+		data := []byte("routes:\n" + routes.String() + "default:\n  routes:\n" + limits.String())
+
+		b.Run(fmt.Sprintf("routes=%d", count), func(b *testing.B) {
+			for b.Loop() {
+				if _, err := Parse("policy.yaml", data); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
