@@ -9,7 +9,6 @@ package postgres
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -21,54 +20,49 @@ type promotion struct {
 	noticed  time.Time
 }
 
-// poolGroup is a set of pools for the same URL. When one of them notices a promotion, it applies to all.
-type poolGroup struct {
-	lastPromotion atomic.Pointer[promotion] // never nil
+// openPools is the set of this process's pools. The lock store, the history and the registry are opened independently,
+// but often use the same servers, and only one of them may notice a promotion.
+var openPools sync.Map
 
-	mu    sync.Mutex
-	pools []*DB
+// siblings returns the open pools whose URLs start with the same server as db's, including db.
+func (db *DB) siblings() (all []*DB) {
+	for key := range openPools.Range {
+		if other, ok := key.(*DB); ok && other.firstServer == db.firstServer {
+			all = append(all, other)
+		}
+	}
+	return all
 }
 
-func newPoolGroup(first *DB) *poolGroup {
-	g := &poolGroup{pools: []*DB{first}}
-	g.lastPromotion.Store(&promotion{})
-	return g
-}
-
-// ShareFailovers makes db and other leave a former primary together. Both must have the same URL, and db must not have
-// been used yet.
-func (db *DB) ShareFailovers(other *DB) {
-	db.group = other.group
-
-	db.group.mu.Lock()
-	defer db.group.mu.Unlock()
-	db.group.pools = append(db.group.pools, db)
-}
-
-// NotePromotion closes the connections to servers below the given timeline. Those in use are closed when their calls end.
+// NotePromotion makes all pools for db's servers close their connections to timelines below the given one.
 func (db *DB) NotePromotion(timeline int64) {
-	db.group.mu.Lock()
-	defer db.group.mu.Unlock()
+	for _, sibling := range db.siblings() {
+		sibling.leaveTimelinesBelow(timeline)
+	}
+}
 
-	db.group.lastPromotion.Store(&promotion{timeline, time.Now()})
-	for _, member := range db.group.pools {
-		for _, idle := range member.pool.AcquireAllIdle(context.Background()) {
-			member.release(idle)
+// noteNewConnection is like NotePromotion, but only for pools that haven't heard of conn's timeline.
+func (db *DB) noteNewConnection(conn *pgx.Conn) {
+	timeline := sessionOf(conn.PgConn()).timeline
+	for _, sibling := range db.siblings() {
+		if timeline > sibling.lastPromotion.Load().timeline {
+			sibling.leaveTimelinesBelow(timeline)
 		}
 	}
 }
 
-// noteNewConnection calls NotePromotion if conn is the first to reach a promoted server.
-func (db *DB) noteNewConnection(conn *pgx.Conn) {
-	if timeline := sessionOf(conn.PgConn()).timeline; timeline > db.group.lastPromotion.Load().timeline {
-		db.NotePromotion(timeline)
+// leaveTimelinesBelow closes idle connections immediately, and the others when their calls end.
+func (db *DB) leaveTimelinesBelow(timeline int64) {
+	db.lastPromotion.Store(&promotion{timeline, time.Now()})
+	for _, idle := range db.pool.AcquireAllIdle(context.Background()) {
+		db.release(idle)
 	}
 }
 
 // IsLeftBehind reports whether conn was opened to a server that has since been replaced. A connection that was opened
 // after the last promotion is never left behind, because its server may be a restored backup and the only one.
 func (db *DB) IsLeftBehind(conn *pgx.Conn) bool {
-	last := db.group.lastPromotion.Load()
+	last := db.lastPromotion.Load()
 	s := sessionOf(conn.PgConn())
 	return ShowsTimeline(conn) && s.timeline < last.timeline && s.opened.Before(last.noticed)
 }
