@@ -51,6 +51,27 @@ func TestPatterns_RefusedWebSocketIsToldToUseRouteWithoutMethod(t *testing.T) {
 	}
 }
 
+func TestPatterns_PathOpenToGETIsNotCalledClosedToAll(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startNamed(t, "api"))
+	g.setPolicy(`routes:
+  /: {auth: deny}
+  GET /feed: {auth: off}
+  /office: {auth: deny, allowed_ips: [192.0.2.1]}
+  GET /office/feed: {auth: off, allowed_ips: [127.0.0.1]}`)
+
+	for path, want := range map[string]string{
+		"/feed":        `"This path is closed to WebSockets. A plain GET request to this path would be allowed`,
+		"/other":       `"This path is closed to all callers."`,
+		"/office/feed": `"The IP address`,
+	} {
+		r := g.get(path, "Connection: Upgrade", "Upgrade: websocket")
+		if r.StatusCode != http.StatusForbidden || !strings.Contains(r.body, want) {
+			t.Errorf("a WebSocket to %s got %d %s; want 403 with %s", path, r.StatusCode, r.body, want)
+		}
+	}
+}
+
 func TestPatterns_ExplainWhyStricterPatternRefusesWebSocket(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startNamed(t, "api"))
