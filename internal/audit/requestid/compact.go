@@ -1,6 +1,7 @@
 package requestid
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 
@@ -51,4 +52,18 @@ func spaceOut(text string) string {
 	}, spelling.Plain(text))
 
 	return strings.ReplaceAll(spaced, ",", ", ") + " " // idsWithin looks for UUIDs only in text with a space
+}
+
+// keepLabeled returns the ids that directly follow a label in compact text. It needs the original text, because spaceOut
+// can put an unrelated value after a label, as in "request_id=&sig=SECRET".
+func keepLabeled(ids []string, text string) []string {
+	values := appendLabeledUUIDs(nil, text)
+	for _, match := range labeled.FindAllStringSubmatch(text, -1) {
+		values = append(values, strings.ToLower(match[1])) // may run to the end of text
+	}
+
+	return slices.DeleteFunc(ids, func(id string) bool {
+		lower := strings.ToLower(id)
+		return !slices.ContainsFunc(values, func(value string) bool { return strings.HasPrefix(value, lower) })
+	})
 }

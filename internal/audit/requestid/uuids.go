@@ -18,8 +18,8 @@ var (
 	// secretUUID matches a UUID after a secret's name, as in "X-Secret-Key: UUID", "Bearer NAME:UUID" or "key=live-UUID".
 	secretUUID = regexp.MustCompile(`(?i)(?:` + secretLabel + `|key|secret|password)` + gap + `(?:value\W+|[\w-]+[:.|-])?` + dashedUUID.String())
 
-	// labeledUUID matches a UUID that is explicitly labeled as an id, in any syntax.
-	labeledUUID = regexp.MustCompile(`(?i)(?:req(?:uest)?|correlation|trace)[-_ ]?id\W+` + dashedUUID.String())
+	// labeledUUID matches a UUID that is explicitly labeled as an id, even by an XML tag.
+	labeledUUID = regexp.MustCompile(`(?i)(?:req(?:uest)?|correlation|trace)[-_ ]?id(?:>|` + separator + opening + `)` + dashedUUID.String())
 )
 
 // secretUUIDs returns the UUIDs that follow a secret's name. It skips those that text also labels as ids, because some
