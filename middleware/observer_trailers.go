@@ -16,7 +16,7 @@ type trailerDropper struct{ header *fasthttp.RequestHeader }
 
 // Close implements io.Closer.
 func (d trailerDropper) Close() error {
-	// The number of names says nothing about the memory. A repeated name is listed only once, and buffering a body
+	// The number of names doesn't reflect the memory in use. A repeated name is listed only once, and buffering a body
 	// empties the list without freeing anything.
 	if hadTrailers := cap(d.header.PeekTrailerKeys()) > 0; hadTrailers {
 		*d.header = fasthttp.RequestHeader{}

@@ -63,7 +63,7 @@ func capacityAfterTrailers(t *testing.T, method string, handle fasthttp.RequestH
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer conn.Close() //nolint:errcheck // has responded
+	defer conn.Close() //nolint:errcheck // the server has already responded
 	responses := bufio.NewReader(conn)
 
 	send := func(method, rest string) *http.Response {

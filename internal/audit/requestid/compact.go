@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// compactIDs extracts ids from a link or from compact text. They're only for searching. Redact must not keep them,
+// compactIDs extracts ids from a link or from compact text. Use them only for searching: Redact must not keep them,
 // because an unlabeled one may be a secret.
 func compactIDs(text string) []string {
 	isLink := strings.Contains(text, "://") && !strings.ContainsAny(text, " \t\n")
@@ -37,7 +37,7 @@ func hasSeparator(text string) bool {
 	return false
 }
 
-// separatesWords reports whether r is likely to end an id. It leaves out , ; # and =, which a bare id may contain.
+// separatesWords reports whether r is likely to end an id. It excludes , ; # and =, which a bare id may contain.
 func separatesWords(r rune) bool {
 	return r > unicode.MaxASCII || r == '<' || r == '>' || r == '?' || r == '&'
 }

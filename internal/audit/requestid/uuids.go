@@ -9,8 +9,8 @@ import (
 const (
 	uuidSize = 36 // length in bytes, with hyphens
 
-	// gap separates a secret's name from its value. It leaves out what ends a clause or starts a log line, because a
-	// request id often follows, as in "Invalid key (UUID)". It also leaves out / and -, which join the parts of a name.
+	// gap separates a secret's name from its value. It excludes punctuation that ends a clause or starts a log line, because
+	// a request id often follows, as in "Invalid key (UUID)". It also excludes / and -, which join the parts of a name.
 	gap = `(?:[^\w.,(\[/-]+|` + separator + opening + `)`
 )
 

@@ -19,7 +19,7 @@ func ignoreMethodField(r *Route) string {
 	return "add api_ignores_method_field: true to " + r.Base.Name() + ". Rails and Laravel read it by default, so turn that off first"
 }
 
-// addMethodRoutes returns the advice to take over the given methods at r's path from a broader route.
+// addMethodRoutes returns the advice to add routes for the given methods at r's path, which a broader route now handles.
 //
 // It suggests patterns, which keep the base route's upstream, prefix stripping, key settings and secret. A single plain
 // route would be shorter, but it would inherit none of those, and strip_prefix would remove a longer prefix.
@@ -62,7 +62,7 @@ func (t *Table) postRefusal(r *Route, path string) *StricterRouteError {
 	return nil
 }
 
-// refusedPost returns a mistake if an ordinary POST to r's path would get a 400, or else the zero value. It reports only
+// refusedPost returns a mistake if an ordinary POST to r's path would get a 400, or the zero value. It reports only
 // one mistake per base route, because a single setting on that route fixes them all. The flagged map tracks the base
 // routes already reported.
 func (t *Table) refusedPost(r *Route, flagged map[*Route]bool) mistake {
@@ -103,7 +103,7 @@ func (t *Table) openWrites() (found []mistake) {
 	return found
 }
 
-// openWritesAt returns the mistake that [Table.openWrites] reports for the GET pattern r, or else the zero value.
+// openWritesAt returns the mistake that [Table.openWrites] reports for the GET pattern r, or the zero value.
 func (t *Table) openWritesAt(r *Route) mistake {
 	for _, path := range r.examples() {
 		found := t.candidatesAt(r, path)
@@ -129,8 +129,8 @@ func (t *Table) openWritesAt(r *Route) mistake {
 	return mistake{}
 }
 
-// unlistedMethodsWarning warns if the policy lists a path's methods one by one, but callers that r refuses can change
-// or delete that path through a method that it omits. It warns once per path, and the reported map tracks those paths.
+// unlistedMethodsWarning warns if the policy lists a path's methods one by one, but omits one that lets callers refused
+// by r modify or delete data there. It warns once per path. The reported map tracks the paths already reported.
 func (t *Table) unlistedMethodsWarning(r *Route, reported map[string]bool) *Warning {
 	// DELETE is often the only restricted method on purpose.
 	if !r.HasMethod() || r.key.Method == http.MethodDelete || reported[r.key.Path()] {
@@ -144,7 +144,7 @@ func (t *Table) unlistedMethodsWarning(r *Route, reported map[string]bool) *Warn
 			continue
 		}
 
-		// An open POST alone may be a contact form.
+		// If only POST is open, it may be deliberate, as for a contact form.
 		open := t.writesLeftTo(broader, r)
 		if len(open) == 0 || slices.Equal(open, []string{http.MethodPost}) {
 			continue
@@ -167,7 +167,7 @@ func (c *candidates) listsMethodsToRestrict(r, broader *Route) bool {
 	})
 	restricts := c.route(r.key.Method) == r && r.admitsFewerThan(broader)
 
-	// A broader route that needs a permission that reading doesn't is the intended rule for writes.
+	// If the broader route requires a permission that reads don't need, it's the intended rule for writes.
 	isRuleForWrites := !containsAll(c.route(http.MethodGet).access.permissions, broader.access.permissions)
 
 	return hasSibling && restricts && broader.Forwards() && !isRuleForWrites

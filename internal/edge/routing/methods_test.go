@@ -31,7 +31,7 @@ func TestMethods_AdviseRoutesForWritesIfOnlyReadsAreRestricted(t *testing.T) {
 		root + "PUT /a: {auth: required}; " + admin: "add the routes POST /a/*, PUT /a/*,",
 
 		"/: {auth: required, cost: 5}; " + admin:                 "doesn't inherit the other route's billing fields or limits",
-		root + "/{x}/*: {auth: required, timeout: 5s}; " + admin: "doesn't inherit the other route's other fields or limits",
+		root + "/{x}/*: {auth: required, timeout: 5s}; " + admin: "doesn't inherit the other route's remaining fields or limits",
 
 		root + "/a: {auth: off}; " + admin:           usual,
 		root + "POST /*: {auth: required}; " + admin: "every POST to /",

@@ -32,7 +32,7 @@ func (s *lockStore) holdMany(prefix string, count int) {
 func TestLockReader_ReadsABusyProjectInPages(t *testing.T) {
 	for name, c := range map[string]struct {
 		jobs, others int
-		prefix       string // of the other locks
+		prefix       string // name prefix of the other locks
 		calls        int
 	}{
 		"only jobs":                   {jobs: PerProject, calls: 2},
@@ -57,8 +57,8 @@ func TestLockReader_ReadsABusyProjectInPages(t *testing.T) {
 	}
 }
 
-// A follower tells a release from an expiry by the time at which the lock was seen free.
-func TestLockReader_DatesALockByItsOwnPage(t *testing.T) {
+// A follower distinguishes a release from an expiry by the time at which the lock was seen to be free.
+func TestLockReader_TimestampsALockWithItsOwnPage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		jobs, locks := runningJobs(100)
 		locks.holdMany("job-0050-", 1500) // puts that job's mark two pages after its lock

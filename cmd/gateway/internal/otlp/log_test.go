@@ -27,7 +27,7 @@ func logOfOpen(t *testing.T) string {
 	return log.String()
 }
 
-// The warnings depend on the wording of the SDK's log, so this test provokes each of its errors.
+// The warnings depend on the wording of the SDK's log, so this test triggers each of its errors.
 func TestOpen_WarnsAboutUnusableVariablesWithoutTheirValues(t *testing.T) {
 	notPEM := filepath.Join(t.TempDir(), "hidden.pem")
 	if err := os.WriteFile(notPEM, []byte("hidden"), 0o600); err != nil {

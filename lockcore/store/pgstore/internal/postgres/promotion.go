@@ -41,7 +41,7 @@ func (db *DB) NotePromotion(timeline int64) {
 	}
 }
 
-// noteNewConnection is like NotePromotion, but only for pools that haven't heard of conn's timeline.
+// noteNewConnection is like NotePromotion, but affects only pools that know of no timeline as high as conn's.
 func (db *DB) noteNewConnection(conn *pgx.Conn) {
 	timeline := sessionOf(conn.PgConn()).timeline
 	for _, sibling := range db.siblings() {
@@ -60,7 +60,7 @@ func (db *DB) leaveTimelinesBelow(timeline int64) {
 }
 
 // IsLeftBehind reports whether conn was opened to a server that has since been replaced. A connection that was opened
-// after the last promotion is never left behind, because its server may be a restored backup and the only one.
+// after the last promotion is never left behind, because the only server may be one restored from a backup.
 func (db *DB) IsLeftBehind(conn *pgx.Conn) bool {
 	last := db.lastPromotion.Load()
 	s := sessionOf(conn.PgConn())
@@ -86,8 +86,8 @@ func (db *DB) acquireCurrent(ctx context.Context) (*pgxpool.Conn, error) {
 	}
 }
 
-// release returns a connection to the pool, unless it's left behind. A connection to a pooler always goes back, because
-// only a query can show which server it reaches now.
+// release returns a connection to the pool, unless it's left behind. A connection to a pooler is always returned,
+// because only a query can show which server it now reaches.
 func (db *DB) release(pooled *pgxpool.Conn) {
 	if conn := pooled.Conn(); db.IsLeftBehind(conn) && !Pooled(conn) {
 		discard(pooled)

@@ -1,9 +1,9 @@
 package postgres
 
-// This file follows a password or a CA that is rotated in its file. pgx reads those files only when it parses the URL.
+// This file picks up changes to the password and CA files, which pgx reads only when it parses the URL.
 //
-// libpq reads them for each connection. We read them only after a refusal, and keep the result only if it connects. That
-// way, a file that is half written or ahead of the server can't stop a pool that works.
+// libpq reads them for each connection. We read them only after a refusal, and keep the new values only if they work.
+// That way, a file that is half written, or was updated before the server, can't break a working pool.
 
 import (
 	"cmp"
@@ -23,11 +23,12 @@ type secrets struct {
 	verifyCA func([][]byte, [][]*x509.Certificate) error // the verifier for sslmode=verify-ca, which keeps its own reference to the roots
 }
 
-// trialKey is the context key for secrets that haven't connected yet.
+// trialKey is the context key for secrets that aren't yet known to work.
 type trialKey struct{}
 
-// acquire takes a connection from the pool. If connecting is refused and the files have changed, it tries them once.
-// The pool drops a refusal that arrives after ctx ends, so a rotation is missed while every call gives up that early.
+// acquire takes a connection from the pool. If the connection is refused and the files have changed, it retries once
+// with the new secrets. The pool drops a refusal that arrives after ctx ends, so a rotation goes unnoticed as long as
+// every call gives up that early.
 func (db *DB) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 	used := db.secrets.Load()
 	pooled, err := db.pool.Acquire(ctx)
@@ -43,7 +44,7 @@ func (db *DB) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 }
 
 // isRefusal reports whether the server rejected us, or we rejected its CA. Any error code counts, because poolers and
-// authentication methods differ in theirs.
+// authentication methods use different codes.
 func isRefusal(err error) bool {
 	_, isUnknown := errors.AsType[x509.UnknownAuthorityError](err)
 	_, isInvalid := errors.AsType[x509.CertificateInvalidError](err) // such as an expired CA

@@ -47,7 +47,7 @@ func explain(err error, command string) (text string, code int) {
 	switch {
 	case lacksInterpreter:
 		return command + " can't be run: its interpreter doesn't exist. If it's a script, check its first line and look for CRLF line endings. " +
-			"If it's a binary, it may be built for another C library (glibc or musl) or processor", exitCannotRun
+			"If it's a binary, it may have been built for another C library (glibc or musl) or processor", exitCannotRun
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, fs.ErrNotExist):
 		return command + ": command not found", exitNotFound
 	case errors.Is(err, fs.ErrPermission):

@@ -52,7 +52,7 @@ func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
 	return h, ctx
 }
 
-// LookPath returns the path of a command's executable file. It refuses one that was found relative to the working
+// LookPath returns the path of a command's executable file. It refuses a file found relative to the working
 // directory, because Windows searches that directory even if PATH doesn't list it.
 func LookPath(name string) (string, error) { return exec.LookPath(name) }
 

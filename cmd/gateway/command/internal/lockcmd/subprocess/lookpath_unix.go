@@ -10,10 +10,10 @@ import (
 )
 
 // LookPath returns the path of the executable file that a shell would run for a command. If PATH is unset, it searches
-// nowhere, because each shell has its own default.
+// no directories, because each shell has its own default.
 //
 // [exec.LookPath] refuses relative entries like node_modules/.bin. It also simplifies "link/../bin" to "bin", which is
-// another directory if link is a symbolic link.
+// a different directory if link is a symbolic link.
 func LookPath(name string) (string, error) {
 	dirs, isSet := os.LookupEnv("PATH")
 	if !isSet || strings.Contains(name, "/") {
