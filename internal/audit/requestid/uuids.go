@@ -18,14 +18,18 @@ var (
 	// secretUUID matches a UUID after a secret's name, as in "X-Secret-Key: UUID", "Bearer NAME:UUID" or "key=live-UUID".
 	secretUUID = regexp.MustCompile(`(?i)(?:` + secretLabel + `|key|secret|password)` + gap + `(?:value\W+|[\w-]+[:.|-])?` + dashedUUID.String())
 
-	// labeledUUID matches a UUID that is explicitly labeled as an id, even by an XML tag.
-	labeledUUID = regexp.MustCompile(`(?i)(?:req(?:uest)?|correlation|trace)[-_ ]?id(?:>|` + separator + opening + `)` + dashedUUID.String())
+	// labeledUUID matches a UUID that is explicitly labeled as an id, even by an XML tag. It skips OpenID's
+	// auth_req_id, which is a secret.
+	labeledUUID = regexp.MustCompile(`(?i)(?:\breq|request|correlation|trace)[-_ ]?id(?:>|` + separator + opening + `)` + dashedUUID.String())
+
+	// loggedPath matches a path in a log line. A path like /reset-password doesn't name the value that follows it.
+	loggedPath = regexp.MustCompile(`[\s"]/[\w/.-]*\s`)
 )
 
 // secretUUIDs returns the UUIDs that follow a secret's name. It skips those that text also labels as ids, because some
 // clients use their Idempotency-Key as the request id.
 func secretUUIDs(text string) (secrets []secret) {
-	matches := secretUUID.FindAllString(text, -1)
+	matches := secretUUID.FindAllString(loggedPath.ReplaceAllString(text, " / "), -1)
 	if len(matches) == 0 {
 		return nil
 	}
