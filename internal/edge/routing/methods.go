@@ -33,7 +33,8 @@ func addMethodRoutes(r *Route, methods []string, broader *Route) string {
 }
 
 // writesLeftTo returns the write methods for which a broader route handles r's path or subpaths. It omits a method if the
-// route that [addMethodRoutes] suggests for it would override a third route, which may be stricter.
+// route that [addMethodRoutes] suggests for it would override a third route, which may be stricter. It checks only
+// r's sample paths, so it misses a deeper pattern with an earlier wildcard.
 func (t *Table) writesLeftTo(broader, r *Route) (methods []string) {
 	own := t.candidatesAt(r, r.key.Path())
 	below := t.candidatesAt(r, r.exampleBelow())
