@@ -24,7 +24,8 @@ type promotion struct {
 // but often use the same servers, and only one of them may notice a promotion.
 var openPools sync.Map
 
-// siblings returns the open pools whose URLs start with the same server as db's, including db.
+// siblings returns the open pools whose URLs start with the same server as db's, including db. A pooler may route
+// them to unrelated clusters, but that only costs an occasional reconnection.
 func (db *DB) siblings() (all []*DB) {
 	for key := range openPools.Range {
 		if other, ok := key.(*DB); ok && other.firstServer == db.firstServer {
@@ -77,7 +78,9 @@ func (db *DB) acquireCurrent(ctx context.Context) (*pgxpool.Conn, error) {
 
 		conn := pooled.Conn()
 		if Pooled(conn) && db.IsLeftBehind(conn) { // the pooler may have switched to the new primary
-			_ = readTimeline(ctx, conn) // after an error, conn still counts as left behind
+			if err := readTimeline(ctx, conn); err != nil {
+				db.pool.Reset() // the pooler may be dead, and each idle connection would cost another timeout
+			}
 		}
 		if !db.IsLeftBehind(conn) {
 			return pooled, nil

@@ -1,12 +1,16 @@
 package postgres
 
 import (
+	"context"
+	"math"
+	"net/url"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/testkit/relay"
 )
 
 // A connection to the former primary can fail long after the failover, for example while it waits for notifications.
@@ -36,5 +40,36 @@ func TestPromotion_LateFailureKeepsConnectionsToNewPrimary(t *testing.T) {
 
 	if after != before {
 		t.Errorf("after a connection to the former primary failed: got session %d, want to keep session %d", after, before)
+	}
+}
+
+// If each server has its own pooler, the former primary's may be dead too.
+func TestPromotion_DeadPoolerCostsOnlyOneTimeout(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Start(t)
+	pooler, err := url.Parse(server.StartPgBouncer(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	link := relay.NewLink(t, pooler.Host, 0)
+	db, err := Open(server.URLAt(link.Addr), 2, time.Minute)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+
+	nothing := func(*pgx.Conn) error { return nil }
+	if err := db.With(t.Context(), func(*pgx.Conn) error { return db.With(t.Context(), nothing) }); err != nil {
+		t.Fatal(err)
+	}
+
+	db.NotePromotion(math.MaxInt64)
+	link.SetRoundTrip(10 * time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+	defer cancel()
+
+	if err := db.With(ctx, nothing); err == nil || db.Stat().IdleConns() > 0 {
+		t.Errorf("call to a dead pooler: got error %v and %d idle connections, want a timeout and none", err, db.Stat().IdleConns())
 	}
 }
