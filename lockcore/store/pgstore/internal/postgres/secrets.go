@@ -11,6 +11,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -40,7 +41,12 @@ func (db *DB) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 	if trial.password == used.password && trial.roots.Equal(used.roots) {
 		return nil, err
 	}
-	return db.pool.Acquire(context.WithValue(ctx, trialKey{}, trial))
+
+	pooled, trialErr := db.pool.Acquire(context.WithValue(ctx, trialKey{}, trial))
+	if trialErr != nil { // the first error may be the real cause, if the files are just ahead of the server
+		return nil, fmt.Errorf("%w; with the changed password or CA file: %w", err, trialErr)
+	}
+	return pooled, nil
 }
 
 // isRefusal reports whether the server rejected us, or we rejected its CA. Any error code counts, because poolers and

@@ -57,6 +57,19 @@ func TestConnect_FollowsThePasswordFile(t *testing.T) {
 	}
 }
 
+func TestConnect_KeepsTheRealErrorIfThePasswordFileIsAhead(t *testing.T) {
+	t.Parallel()
+	server, path := pgtest.Start(t), filepath.Join(t.TempDir(), "pgpass")
+	writeFile(t, path, "*:*:*:gateway:"+pgtest.Password)
+	connect := openReconnecting(t, "postgres://gateway@"+server.Addr+"/postgres?sslmode=disable&passfile="+path)
+
+	writeFile(t, path, "*:*:*:gateway:next")
+	server.Exec(t, "ALTER USER gateway CONNECTION LIMIT 0")
+	if err := connect(); Code(err) != "53300" {
+		t.Errorf("connecting to a full server: got %v, want error 53300", err)
+	}
+}
+
 func TestConnect_IgnoresAServiceThatMoved(t *testing.T) {
 	t.Parallel()
 	server, path := pgtest.Start(t), filepath.Join(t.TempDir(), "services")
