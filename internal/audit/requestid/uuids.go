@@ -22,7 +22,7 @@ var (
 	// auth_req_id, which is a secret.
 	labeledUUID = regexp.MustCompile(`(?i)(?:\breq|request|correlation|trace)[-_ ]?id(?:>|` + separator + opening + `)` + dashedUUID.String())
 
-	// loggedPath matches a path in a log line. A path like /reset-password doesn't name the value that follows it.
+	// loggedPath matches a path in a log line. A path like /reset-password isn't a label for the value after it.
 	loggedPath = regexp.MustCompile(`[\s"]/[\w/.-]*\s`)
 )
 

@@ -43,7 +43,7 @@ func TestPromotion_LateFailureKeepsConnectionsToNewPrimary(t *testing.T) {
 	}
 }
 
-// If each server has its own pooler, the former primary's may be dead too.
+// If each server has its own pooler, the former primary's pooler may die along with it.
 func TestPromotion_DeadPoolerCostsOnlyOneTimeout(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)
@@ -70,6 +70,6 @@ func TestPromotion_DeadPoolerCostsOnlyOneTimeout(t *testing.T) {
 	defer cancel()
 
 	if err := db.With(ctx, nothing); err == nil || db.Stat().IdleConns() > 0 {
-		t.Errorf("call to a dead pooler: got error %v and %d idle connections, want a timeout and none", err, db.Stat().IdleConns())
+		t.Errorf("call to a dead pooler: got error %v and %d idle connections, want a timeout and no idle connections", err, db.Stat().IdleConns())
 	}
 }

@@ -43,8 +43,8 @@ func (db *DB) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 	}
 
 	pooled, trialErr := db.pool.Acquire(context.WithValue(ctx, trialKey{}, trial))
-	if trialErr != nil { // the first error may be the real cause, if the files are just ahead of the server
-		return nil, fmt.Errorf("%w; with the changed password or CA file: %w", err, trialErr)
+	if trialErr != nil { // the first error may be the real cause if the files were updated before the server was
+		return nil, fmt.Errorf("%w; retrying with the changed password or CA file also failed: %w", err, trialErr)
 	}
 	return pooled, nil
 }

@@ -57,7 +57,7 @@ func TestConnect_FollowsThePasswordFile(t *testing.T) {
 	}
 }
 
-func TestConnect_KeepsTheRealErrorIfThePasswordFileIsAhead(t *testing.T) {
+func TestConnect_KeepsTheRealErrorIfThePasswordFileChangesEarly(t *testing.T) {
 	t.Parallel()
 	server, path := pgtest.Start(t), filepath.Join(t.TempDir(), "pgpass")
 	writeFile(t, path, "*:*:*:gateway:"+pgtest.Password)
