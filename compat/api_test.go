@@ -1,8 +1,8 @@
 // Package compat checks that programs written for a release still compile, and that no name is exported by
 // accident. It's a separate module so that the gateway doesn't depend on the API comparison tools.
 //
-// testdata holds the latest release's Go API, which is a superset of the earlier ones, and each release's JavaScript
-// names. testdata/added lists the names that haven't been released yet. To record a release, check it out into another
+// testdata holds the latest release's Go API and JavaScript names, which include those of the earlier
+// ones. testdata/added lists the names that haven't been released yet. To record a release, check it out into another
 // directory, run the following, and remove its names from testdata/added:
 //
 //	go test -run TestReleases -record=NAME -source=DIR

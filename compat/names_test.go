@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	javaScriptSuffix = ".js.txt"
-	javaScriptList   = "clients-js"
+	javaScriptFile = "testdata/javascript.txt"
+	javaScriptList = "clients-js"
 )
 
 // names holds each package's exported names, keyed by the name of the package's list in testdata/added.
@@ -23,28 +23,22 @@ type names map[string][]string
 
 func TestReleases_KeepTheirJavaScriptNames(t *testing.T) {
 	current := javaScriptNames(t)
-	if *record != "" {
-		must(t, os.WriteFile(filepath.Join("testdata", *record+javaScriptSuffix), []byte(strings.Join(current, "\n")+"\n"), 0o600))
-		return
+	for _, name := range without(readLines(t, javaScriptFile), current) {
+		t.Errorf("%s: %s: removed from index.d.ts", javaScriptFile, name)
 	}
-	for _, file := range releases(t, javaScriptSuffix) {
-		for _, name := range without(readLines(t, file), current) {
-			t.Errorf("%s: %s: removed from index.d.ts", file, name)
-		}
+	if *record != "" && !t.Failed() {
+		must(t, os.WriteFile(javaScriptFile, []byte(strings.Join(current, "\n")+"\n"), 0o600))
 	}
 }
 
 // An exported name can't be removed once it's released, so none should be exported by accident.
 func TestNewNames_AreListed(t *testing.T) {
 	added := goNames(loadSource(t))
-	added[javaScriptList] = javaScriptNames(t)
+	added[javaScriptList] = without(javaScriptNames(t), readLines(t, javaScriptFile))
 	for _, file := range releases(t, ".zip") {
 		for list, released := range goNames(loadRelease(t, file)) {
 			added[list] = without(added[list], released)
 		}
-	}
-	for _, file := range releases(t, javaScriptSuffix) {
-		added[javaScriptList] = without(added[javaScriptList], readLines(t, file))
 	}
 	files, _ := filepath.Glob("testdata/added/*.txt")
 	for _, file := range files {

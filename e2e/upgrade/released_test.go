@@ -58,7 +58,7 @@ func TestReleased_RoutesReturnSameStatus(t *testing.T) {
 		"{customer}", customer.Project.String(), "{key}", customer.KeyID)
 	callers := map[string]*harness.Client{"public": c, "manager": f.ManagerAt(g), "admin": g.Via(g.AdminURL).ClientWith(t, "")}
 
-	// Remove the customer last, because routes from other releases still need it.
+	// Remove the customer last, because later lines still need it.
 	const removal = "manager DELETE /registry/projects/{customer} 200"
 	others := slices.DeleteFunc(fixture.ReleasedNames(t, "routes"), func(line string) bool { return line == removal })
 	for _, line := range append(others, removal) {

@@ -2,17 +2,15 @@
 // types.ts checks that code using the exports' methods and properties still compiles.
 
 import assert from 'node:assert/strict'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 
 import * as client from '@project-locks/client'
 
-const releases = new URL('../../../compat/testdata/', import.meta.url)
+const released = new URL('../../../compat/testdata/javascript.txt', import.meta.url)
 
 test('released classes and methods are still exported', () => {
-  const names = readdirSync(releases)
-    .filter((file) => file.endsWith('.js.txt'))
-    .flatMap((file) => readFileSync(new URL(file, releases), 'utf8').split(/\s+/))
+  const names = readFileSync(released, 'utf8').split(/\s+/)
   assert.ok(names.includes('Locks.withLock'))
   for (const [owner, member] of names.map((name) => name.split('.'))) {
     if (owner === 'Locks' || owner.endsWith('Error')) assert.ok(owner in client, owner)
