@@ -1,11 +1,8 @@
 // Package compat checks that programs written for a release still compile, and that no name is exported by
 // accident. It's a separate module so that the gateway doesn't depend on the API comparison tools.
 //
-// testdata holds the latest release's Go API and JavaScript names, which include those of the earlier
-// ones. testdata/added lists the names that haven't been released yet. To record a release, check it out into another
-// directory, run the following, and remove its names from testdata/added:
-//
-//	go test -run TestReleases -record=NAME -source=DIR
+// testdata holds the latest release's Go API and JavaScript names, which include those of the earlier releases.
+// testdata/added lists the names that haven't been released yet. make record-release updates both.
 package compat
 
 import (
@@ -15,7 +12,6 @@ import (
 	"go/token"
 	"go/types"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -26,41 +22,29 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-const module = "github.com/project-locks/gateway"
+const (
+	module = "github.com/project-locks/gateway"
+	goFile = "testdata/go.zip"
+)
 
 var (
 	source = flag.String("source", "..", "`folder` with the gateway's source")
-	record = flag.String("record", "", "save the API of the source as the release of this `name`")
+	record = flag.Bool("record", false, "save the API of the source as that of the latest release")
 )
 
 func TestReleases_KeepTheirAPI(t *testing.T) {
 	current := loadSource(t)
-	files := releases(t, ".zip")
-	for _, file := range files {
-		for _, change := range apidiff.ModuleChanges(loadRelease(t, file), current).Changes {
-			if !change.Compatible {
-				t.Errorf("%s: %s", file, strings.ReplaceAll(change.Message, module+"/", ""))
-			}
+	changes := apidiff.ModuleChanges(loadRelease(t, goFile), current).Changes
+	for _, change := range changes {
+		if !change.Compatible {
+			t.Errorf("%s: %s", goFile, strings.ReplaceAll(change.Message, module+"/", ""))
 		}
 	}
 
-	// Replace the previous snapshot only if the new API is fully compatible with it.
-	if *record != "" && !t.Failed() {
-		for _, file := range files {
-			must(t, os.Remove(file))
-		}
-		save(t, filepath.Join("testdata", *record+".zip"), current)
+	// Keep the snapshot unless the API has grown, because each new one adds a megabyte to every clone.
+	if *record && len(changes) > 0 && !t.Failed() {
+		save(t, goFile, current)
 	}
-}
-
-// releases returns the release snapshots in testdata that have the given suffix.
-func releases(t *testing.T, suffix string) []string {
-	t.Helper()
-	files, _ := filepath.Glob("testdata/*" + suffix)
-	if len(files) == 0 {
-		t.Fatalf("testdata has no release with a %s file", suffix)
-	}
-	return files
 }
 
 // loadSource returns the packages that other modules can import, including the Go client.

@@ -26,7 +26,7 @@ func TestReleases_KeepTheirJavaScriptNames(t *testing.T) {
 	for _, name := range without(readLines(t, javaScriptFile), current) {
 		t.Errorf("%s: %s: removed from index.d.ts", javaScriptFile, name)
 	}
-	if *record != "" && !t.Failed() {
+	if *record && !t.Failed() {
 		must(t, os.WriteFile(javaScriptFile, []byte(strings.Join(current, "\n")+"\n"), 0o600))
 	}
 }
@@ -35,10 +35,8 @@ func TestReleases_KeepTheirJavaScriptNames(t *testing.T) {
 func TestNewNames_AreListed(t *testing.T) {
 	added := goNames(loadSource(t))
 	added[javaScriptList] = without(javaScriptNames(t), readLines(t, javaScriptFile))
-	for _, file := range releases(t, ".zip") {
-		for list, released := range goNames(loadRelease(t, file)) {
-			added[list] = without(added[list], released)
-		}
+	for list, released := range goNames(loadRelease(t, goFile)) {
+		added[list] = without(added[list], released)
 	}
 	files, _ := filepath.Glob("testdata/added/*.txt")
 	for _, file := range files {
