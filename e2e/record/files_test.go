@@ -1,14 +1,15 @@
 package record
 
 import (
-	"compress/gzip"
+	"archive/zip"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
-	"path/filepath"
-	"strings"
+	"slices"
 	"testing"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
@@ -17,43 +18,38 @@ import (
 // object is a JSON object. The recorder avoids the gateway's own types, which may have changed since the release.
 type object map[string]any
 
-// files maps the suffix of each fixture's name, such as ".db.gz", to its uncompressed content.
+// files maps file names to their contents.
 type files map[string]string
 
-func fixturePath(store, name string) string {
-	return harness.RepoPath(filepath.Join("lockcore/store", store, "testdata", name))
+func archivePath(version string) string {
+	return harness.RepoPath("internal/testkit/released/testdata/" + version + ".zip")
 }
 
-// checkUnrecorded returns an error if any store has a fixture for commit.
-func checkUnrecorded(commit string) error {
-	const shortestName = 7
-	found, err := filepath.Glob(fixturePath("*", commit[:shortestName]+"*"))
-	if len(found) > 0 {
-		return fmt.Errorf("%s already exists, and fixtures are never overwritten: "+
-			"if this release's fixtures aren't committed yet, delete them from all three stores and try again", found[0])
+// checkUnrecorded returns an error if the version has an archive.
+func checkUnrecorded(version string) error {
+	if _, err := os.Stat(archivePath(version)); err == nil {
+		return fmt.Errorf("%s already exists, and archives are never overwritten: "+
+			"if it isn't committed yet, delete it and try again", archivePath(version))
 	}
-	return err
+	return nil
 }
 
-func (f files) write(t *testing.T, store, commit string) {
-	for suffix, content := range f {
-		if strings.HasSuffix(suffix, ".gz") {
-			content = compress(t, content)
-		}
-
-		file, err := os.OpenFile(fixturePath(store, commit+suffix), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644) //nolint:gosec // a source file
+// write saves the files as the version's archive.
+func (f files) write(t *testing.T, version string) {
+	var data bytes.Buffer
+	archive := zip.NewWriter(&data)
+	for _, name := range slices.Sorted(maps.Keys(f)) {
+		entry, err := archive.Create(name)
 		must(t, err)
-		_, err = file.WriteString(content)
-		must(t, errors.Join(err, file.Close()))
+		_, err = io.WriteString(entry, f[name])
+		must(t, err)
 	}
-}
+	must(t, archive.Close())
 
-func compress(t *testing.T, content string) string {
-	var packed strings.Builder
-	w := gzip.NewWriter(&packed)
-	_, err := io.WriteString(w, content)
-	must(t, errors.Join(err, w.Close()))
-	return packed.String()
+	file, err := os.OpenFile(archivePath(version), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644) //nolint:gosec // a source file
+	must(t, err)
+	_, err = data.WriteTo(file)
+	must(t, errors.Join(err, file.Close()))
 }
 
 func asJSON(t *testing.T, value any) string {
@@ -63,13 +59,9 @@ func asJSON(t *testing.T, value any) string {
 }
 
 func TestFixtures_AreNeverOverwritten(t *testing.T) {
-	for commit, want := range map[string]bool{
-		"10d34ef4": true,
-		"cb5295ee": true, // recorded under a seven-digit name
-		"00000000": false,
-	} {
-		if err := checkUnrecorded(commit); (err != nil) != want {
-			t.Errorf("recording %s: got error %v, want a refusal: %t", commit, err, want)
+	for version, want := range map[string]bool{"0.19.0": true, "0.0.0": false} {
+		if err := checkUnrecorded(version); (err != nil) != want {
+			t.Errorf("recording %s: got error %v, want a refusal: %t", version, err, want)
 		}
 	}
 }

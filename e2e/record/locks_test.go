@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// lease is an entry in COMMIT.json. The checks allow up to ten held locks per project.
+// lease is an entry in leases.json. The checks allow up to ten held locks per project.
 type lease struct {
 	Project    uuid.UUID `json:"project"`
 	Key        string    `json:"key"`

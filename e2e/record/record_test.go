@@ -24,7 +24,8 @@ func TestRecord(t *testing.T) {
 		t.Skip("only make record-release records fixtures")
 	}
 	commit := strings.TrimSpace(run(t, "git", "rev-parse", "--verify", "--short=8", *revision+"^{commit}"))
-	must(t, checkUnrecorded(commit))
+	version := strings.TrimSpace(run(t, "git", "show", commit+":internal/setup/build/next.txt"))
+	must(t, checkUnrecorded(version))
 
 	t.Logf("building commit %s", commit)
 	program, err := harness.BinaryAt(commit)
@@ -47,10 +48,14 @@ func TestRecord(t *testing.T) {
 		return // a partial set of fixtures would block the next attempt
 	}
 
+	all := files{}
 	for i, s := range stores {
-		recorded[i].write(t, s.name, commit)
+		for name, content := range recorded[i] {
+			all[s.name+"/"+name] = content
+		}
 	}
-	t.Logf("add %q to internal/testkit/released/list.go, then run: go test ./lockcore/store/... -run Released", commit)
+	all.write(t, version)
+	t.Logf("recorded %s; now run: go test ./lockcore/store/... -run Released", version)
 }
 
 // recording is one run of the scenario on one store.
@@ -60,10 +65,11 @@ type recording struct {
 	fleet *fixture.RegistryFleet
 	dir   string // the gateway's working directory, which holds its policy
 
-	leases   []*lease     // the content of COMMIT.json
-	records  object       // the content of COMMIT.records.json
-	registry object       // the content of COMMIT.registry.json
+	leases   []*lease     // the content of leases.json
+	records  object       // the content of records.json
+	registry object       // the content of registry.json
 	keys     []*issuedKey // the keys in the registry
+	leaked   *issuedKey   // a revoked key that the scenario puts in lock names
 	files    files
 }
 
@@ -71,11 +77,11 @@ type recording struct {
 func record(t *testing.T, program string, s store) files {
 	r := start(t, program, s)
 
-	leakedKey := r.fillRegistry()
+	r.leaked = r.fillRegistry()
 	r.listRegistry()
 	r.holdLocks()
 	r.runJobs()
-	r.leakSecrets(leakedKey)
+	r.leakSecrets(r.leaked.Key)
 	r.useLockedRoute()
 	r.useBufferedRoute()
 	r.leaveQueue()
@@ -97,7 +103,7 @@ func record(t *testing.T, program string, s store) files {
 	time.Sleep(35 * time.Second)
 	r.listRecords()
 	r.g.Kill()
-	r.files[".audit.jsonl"] = r.g.Stdout.String()
+	r.files["audit.jsonl"] = r.g.Stdout.String()
 	s.save(r)
 
 	// A gateway counts as crashed after 70 seconds without a heartbeat.
@@ -106,8 +112,8 @@ func record(t *testing.T, program string, s store) files {
 	r.listGaps()
 	r.tryKeys()
 
-	r.files[".json"] = asJSON(t, r.leases)
-	r.files[".records.json"] = asJSON(t, r.records)
+	r.files["leases.json"] = asJSON(t, r.leases)
+	r.files["records.json"] = asJSON(t, r.records)
 	return r.files
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// issuedKey is an entry under "keys" in COMMIT.registry.json.
+// issuedKey is an entry under "keys" in registry.json.
 type issuedKey struct {
 	fixture.Customer
 	Role        string   `json:"role"`
@@ -21,7 +21,7 @@ type issuedKey struct {
 }
 
 // fillRegistry registers projects and keys in each state. It returns an issued key that was revoked.
-func (r *recording) fillRegistry() (leakedKey string) {
+func (r *recording) fillRegistry() *issuedKey {
 	acme := r.register(`{"name":"acme","plan":"pro","billing_day":17,"burst":20,"concurrent_requests":5,"credits_per_minute":1000,
 		"locks_per_minute":2400,"requests_per_minute":600,"requests_per_hour":9000,"requests_per_day":"unlimited"}`)
 	r.adopt(acme, "works", object{"label": "server", "permissions": []string{"orders", "locks.manage"}})
@@ -40,7 +40,7 @@ func (r *recording) fillRegistry() (leakedKey string) {
 	unpaid := r.register(`{"name":"unpaid","plan":"free"}`)
 	r.issue(unpaid, "denied", object{})
 	r.fleet.Change(http.MethodPatch, unpaid, `{"suspended":"fully"}`)
-	return leaked.Key
+	return leaked
 }
 
 func (r *recording) register(body string) (projectPath string) {

@@ -14,7 +14,7 @@ import (
 
 // store is an empty store to record on.
 type store struct {
-	name             string // its directory in lockcore/store
+	name             string // its directory in lockcore/store and in the archive
 	url, registryURL string
 	hasFutureClock   bool
 
@@ -23,14 +23,15 @@ type store struct {
 }
 
 func localStore(t *testing.T) store {
-	base := filepath.Join(t.TempDir(), "locks")
+	dir := t.TempDir()
 	save := func(r *recording) {
-		for _, suffix := range []string{".db", ".db.audit", ".db.usage", ".registry.db"} {
-			r.files[suffix+".gz"] = harness.ReadFile(r.t, base+suffix)
+		for _, name := range []string{"locks.db", "locks.db.audit", "locks.db.usage", "registry.db"} {
+			r.files[name] = harness.ReadFile(r.t, filepath.Join(dir, name))
 		}
-		r.files[".registry.json"] = asJSON(r.t, r.registry)
+		r.files["registry.json"] = asJSON(r.t, r.registry)
+		r.files["answers.txt"] = r.queryLog(r.files["audit.jsonl"])
 	}
-	return store{name: "boltstore", url: "bolt://" + base + ".db", registryURL: "bolt://" + base + ".registry.db", save: save}
+	return store{name: "boltstore", url: "bolt://" + dir + "/locks.db", registryURL: "bolt://" + dir + "/registry.db", save: save}
 }
 
 // dumpNoise matches pg_dump's comments, blank lines, session settings and psql commands. The tests send the dump
@@ -43,8 +44,8 @@ func postgresStore(t *testing.T) store {
 
 	save := func(r *recording) {
 		dump := run(r.t, pgDump, "--inserts", "--no-owner", url)
-		r.files[".sql"] = "SET standard_conforming_strings = on;\n" + dumpNoise.ReplaceAllString(dump, "")
-		r.files[".registry.json"] = asJSON(r.t, r.registry)
+		r.files["dump.sql"] = "SET standard_conforming_strings = on;\n" + dumpNoise.ReplaceAllString(dump, "")
+		r.files["registry.json"] = asJSON(r.t, r.registry)
 		r.listCounters()
 	}
 	return store{name: "pgstore", url: url, registryURL: url, save: save}
@@ -63,7 +64,7 @@ func redisStore(t *testing.T) store {
 		r.records["changes"] = object{"after": int64(last[0].Score), "projects": lateProjects}
 	}
 	save := func(r *recording) {
-		r.files[".aof.gz"] = harness.ReadFile(r.t, filepath.Join(dir, "appendonlydir", "appendonly.aof.1.incr.aof"))
+		r.files["appendonly.aof"] = harness.ReadFile(r.t, filepath.Join(dir, "appendonlydir", "appendonly.aof.1.incr.aof"))
 		r.listCounters()
 		r.listBalances()
 	}

@@ -1,6 +1,8 @@
 package upgrade
 
 import (
+	"io/fs"
+	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -8,15 +10,22 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit/released"
 )
 
-// releasedLogs returns the absolute paths of the audit logs written by released gateways.
-func releasedLogs(t *testing.T) []string {
+// releasedLogs extracts the audit logs of released gateways and returns their paths. Each has answers.txt next to it.
+func releasedLogs(t *testing.T) (logs []string) {
 	t.Helper()
-	pattern, _ := filepath.Abs("../testdata/released/*/audit.jsonl") // if this fails, nothing matches
-	logs, err := filepath.Glob(pattern)
-	if len(logs) == 0 {
-		t.Fatalf("no release has an audit log: %v", err)
+	for _, release := range released.Since(released.FirstWithAnswers) {
+		archive, dir := released.Open(t, release), filepath.Join(t.TempDir(), release)
+		answers, err := fs.Glob(archive, "*/answers.txt")
+		if len(answers) != 1 {
+			t.Fatalf("looking for the answers.txt of %s: got %v and error %v, want one file", release, answers, err)
+		}
+		if err := os.CopyFS(dir, archive); err != nil {
+			t.Fatal(err)
+		}
+		logs = append(logs, filepath.Join(dir, filepath.Dir(answers[0]), "audit.jsonl"))
 	}
 	return logs
 }

@@ -22,10 +22,10 @@ func TestReleasedCertificates_AreStillReadable(t *testing.T) {
 		t.Errorf("the file and the row are named %s, want %s", got, storedAs)
 	}
 
-	inFile, err := readFile(filepath.Join("testdata", "104342ea.json"))
+	inFile, err := readFile(filepath.Join("testdata", "0.13.0.json"))
 	must(t, err)
 
-	sealed, err := os.ReadFile(filepath.Join("testdata", "104342ea.row.json"))
+	sealed, err := os.ReadFile(filepath.Join("testdata", "0.13.0.row.json"))
 	must(t, err)
 	rows := lists.InMemory()
 	must(t, rows.Put(t.Context(), "certificates", lists.Row{Key: lists.Key{Group: "acme", Name: storedAs}, Value: bytes.TrimSpace(sealed)}))

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
-// WantChanges reads the usage change log, starting after the record specified in NAME.records.json. It checks that no
+// WantChanges reads the usage change log, starting after the record specified in records.json. It checks that no
 // changes are missing and that the totals match the released gateway's /usage response.
 func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
 	t.Helper()
@@ -26,7 +26,7 @@ func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
 		}
 	}
 	if len(want) == 0 {
-		t.Fatalf("%s.records.json has no changes", name)
+		t.Fatalf("the records.json of %s has no changes", name)
 	}
 
 	storage := history.UsageAndListsOf(historytest.Open(t, keeper, audit.Retention{Age: keepForever})).Usage

@@ -11,13 +11,13 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// WantWindows checks that each window in NAME.records.json resumes from its saved count. The store's clock must be set
+// WantWindows checks that each window in records.json resumes from its saved count. The store's clock must be set
 // to [Acknowledged.End].
 func WantWindows(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	windows := readRecords(t, name).Windows
 	if len(windows) == 0 {
-		t.Fatalf("%s.records.json has no windows", name)
+		t.Fatalf("the records.json of %s has no windows", name)
 	}
 
 	for _, w := range windows {
@@ -29,12 +29,12 @@ func WantWindows(t *testing.T, name string, s store.Store) {
 	}
 }
 
-// WantTotals checks that each small quota in NAME.records.json resumes from its saved total.
+// WantTotals checks that each small quota in records.json resumes from its saved total.
 func WantTotals(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	totals := readRecords(t, name).Totals
 	if len(totals) == 0 {
-		t.Fatalf("%s.records.json has no totals", name)
+		t.Fatalf("the records.json of %s has no totals", name)
 	}
 
 	for _, total := range totals {
@@ -43,13 +43,13 @@ func WantTotals(t *testing.T, name string, s store.Store) {
 	}
 }
 
-// WantLevels checks that each permit limit and token bucket in NAME.records.json has exactly the saved amount
+// WantLevels checks that each permit limit and token bucket in records.json has exactly the saved amount
 // remaining. The store's clock must be set to [Acknowledged.End].
 func WantLevels(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	levels := readRecords(t, name).Levels
 	if len(levels) == 0 {
-		t.Fatalf("%s.records.json has no levels", name)
+		t.Fatalf("the records.json of %s has no levels", name)
 	}
 
 	for _, l := range levels {

@@ -8,13 +8,13 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// WantDays checks that each caller in NAME.records.json resumes from its saved daily count. The store's clock must be
+// WantDays checks that each caller in records.json resumes from its saved daily count. The store's clock must be
 // set to [Acknowledged.End].
 func WantDays(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	days := readRecords(t, name).Days
 	if len(days) == 0 {
-		t.Fatalf("%s.records.json has no callers' days", name)
+		t.Fatalf("the records.json of %s has no callers' days", name)
 	}
 
 	for _, day := range days {

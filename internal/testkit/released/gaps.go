@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// checkOrigin checks that the store isn't mistaken for an unfinished copy. Since 34bd0867, the fixtures are copied
+// checkOrigin checks that the store isn't mistaken for an unfinished copy. Since 0.21.0, the fixtures are copied
 // from a store that went into service after an interrupted copy. Heartbeats are omitted because they alone would make
 // the check pass.
 func checkOrigin(t *testing.T, stored lists.Storage) {

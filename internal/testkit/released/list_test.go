@@ -1,23 +1,22 @@
 package released
 
 import (
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// If a release is missing from the list, no test ever opens its recorded data.
-func TestReleases_ListAllRecordedData(t *testing.T) {
-	const suffix = ".audit.jsonl"
-	logs, err := filepath.Glob("../../../lockcore/store/*/testdata/*" + suffix)
-	if len(logs) == 0 {
-		t.Fatalf("no store has the audit log of a release: %v", err)
+// If a release has no archive, nothing checks that its data still opens.
+func TestReleases_AreAllRecorded(t *testing.T) {
+	releases, err := testkit.Releases("../../../CHANGELOG.md")
+	must(t, err)
+	var want []string
+	for _, release := range slices.Backward(releases) {
+		want = append(want, release.Version)
 	}
 
-	for _, log := range logs {
-		if release := strings.TrimSuffix(filepath.Base(log), suffix); !slices.Contains(releases, release) {
-			t.Errorf("%s belongs to a release that isn't listed: add %s to releases in list.go", log, release)
-		}
+	if got := Since(FirstWithLeases); !slices.Equal(got, want) {
+		t.Errorf("recorded releases: got %v, want the changelog's %v; see README.md", got, want)
 	}
 }

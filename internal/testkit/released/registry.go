@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// savedRegistry is the content of NAME.registry.json: the keys that a gateway issued and its final list responses.
+// savedRegistry is the content of registry.json: the keys that a gateway issued and its final list responses.
 type savedRegistry struct {
 	Keys       []issuedKey
 	Projects   []any
@@ -31,12 +31,12 @@ type issuedKey struct {
 	State       string // see stateOf
 }
 
-// WantRegistry checks that storage holds exactly the registry in NAME.registry.json, that each key is accepted or
+// WantRegistry checks that storage holds exactly the registry in registry.json, that each key is accepted or
 // refused as before, and that the registry accepts new changes.
 func WantRegistry(t *testing.T, name string, storage changes.Storage) {
 	t.Helper()
 	var want savedRegistry
-	must(t, json.Unmarshal(Read(t, name+".registry.json"), &want))
+	must(t, json.Unmarshal(Read(t, name, "registry.json"), &want))
 	r, err := registry.Load(t.Context(), storage, registry.Config{})
 	must(t, err)
 

@@ -1,19 +1,12 @@
-// Package released provides checks that a store can open data written by earlier releases of the gateway. Each store's
-// testdata directory holds that data, along with what the released gateway reported:
-//   - NAME.json: its responses
-//   - NAME.audit.jsonl: its audit log
-//   - NAME.records.json: its admin listener's output
-//   - NAME.registry.json: its registry contents
+// Package released provides checks that a store can open data written by earlier releases of the gateway. testdata has
+// an archive for each release, with that data and what the released gateway reported about it. See README.md.
 package released
 
 import (
 	"bytes"
 	"cmp"
-	"compress/gzip"
 	"encoding/json"
-	"io"
 	"maps"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -30,31 +23,13 @@ import (
 // keepForever is a history retention period long enough that no saved event expires.
 const keepForever = 200 * 365 * 24 * time.Hour
 
-// Read returns the contents of a file in testdata.
-func Read(t *testing.T, name string) []byte {
-	t.Helper()
-	data, err := os.ReadFile("testdata/" + name)
-	must(t, err)
-	return data
-}
-
-// Unpack returns the decompressed contents of a gzip file in testdata.
-func Unpack(t *testing.T, name string) []byte {
-	t.Helper()
-	packed, err := gzip.NewReader(bytes.NewReader(Read(t, name)))
-	must(t, err)
-	data, err := io.ReadAll(packed)
-	must(t, err)
-	return data
-}
-
 // Acknowledged is the lock state that a gateway confirmed to its clients.
 type Acknowledged struct {
 	store.Snapshot
 	End time.Time // time of the last acquire, by the store's clock
 }
 
-// Responses reads NAME.json.
+// Responses reads leases.json.
 func Responses(t *testing.T, name string) Acknowledged {
 	t.Helper()
 	var acquires []struct {
@@ -66,7 +41,7 @@ func Responses(t *testing.T, name string) Acknowledged {
 		ExpiresAt      time.Time `json:"expires_at"`
 		Token          int64     `json:"fencing_token"`
 	}
-	must(t, json.Unmarshal(Read(t, name+".json"), &acquires))
+	must(t, json.Unmarshal(Read(t, name, "leases.json"), &acquires))
 	all := Acknowledged{Snapshot: store.NewSnapshot()}
 	for _, a := range acquires {
 		all.Fences[a.Project] = a.Token
@@ -135,14 +110,14 @@ func (a Acknowledged) WantLeases(t *testing.T, s Store) {
 	}
 }
 
-// WantHistory checks that the events in NAME.audit.jsonl can be found through each history index, even after new events
+// WantHistory checks that the events in audit.jsonl can be found through each history index, even after new events
 // are appended.
 func WantHistory(t *testing.T, name string, keeper audit.Keeper) {
 	t.Helper()
 	h := historytest.Open(t, keeper, audit.Retention{Age: keepForever})
 	var all []*audit.Entry
 	queries := []audit.Query{{Limit: 1000}}
-	for line := range bytes.Lines(Read(t, name+".audit.jsonl")) {
+	for line := range bytes.Lines(Read(t, name, "audit.jsonl")) {
 		e, err := audit.ParseEntry(line)
 		must(t, err)
 		if e.Begins != "" { // start-of-request lines are logged but not stored in the history

@@ -30,10 +30,10 @@ func readFile(t *testing.T, path string) []byte {
 	return data
 }
 
-// openFixture opens a copy of a store file in testdata, with the clock fixed at now.
+// openFixture opens a copy of a release's store file, with the clock fixed at now.
 func openFixture(t *testing.T, fixture string, now time.Time) *Store {
 	path := filepath.Join(t.TempDir(), "locks.db")
-	must(t, os.WriteFile(path, released.Unpack(t, fixture+".db.gz"), 0o600))
+	must(t, os.WriteFile(path, released.Read(t, fixture, "locks.db"), 0o600))
 	clock := &manualClock{}
 	clock.set(now)
 	s, err := open(path, store.Options{Released: ignore, Logger: slog.Default()}, clock.now, clock.elapsed)
@@ -43,7 +43,7 @@ func openFixture(t *testing.T, fixture string, now time.Time) *Store {
 }
 
 func TestReleasedFormats_LoadIntact(t *testing.T) {
-	for _, fixture := range append([]string{"format1", "format2"}, released.Since(released.FirstWithHistory)...) {
+	for _, fixture := range released.Since(released.FirstWithLeases) {
 		t.Run(fixture, func(t *testing.T) {
 			want := released.Responses(t, fixture)
 			want.WantLeases(t, openFixture(t, fixture, want.End))
@@ -62,7 +62,7 @@ func TestReleasedWaitQueue_LoadsIntact(t *testing.T) {
 func TestReleasedHistory_LoadsIntact(t *testing.T) {
 	for _, release := range released.Since(released.FirstWithHistory) {
 		s := openTempStore(t)
-		must(t, os.WriteFile(s.db.Path()+".audit", released.Unpack(t, release+".db.audit.gz"), 0o600))
+		must(t, os.WriteFile(s.db.Path()+".audit", released.Read(t, release, "locks.db.audit"), 0o600))
 		released.WantHistory(t, release, s)
 	}
 }
@@ -71,7 +71,7 @@ func TestReleasedRecords_LoadIntact(t *testing.T) {
 	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {
 			s := openFixture(t, release, released.Responses(t, release).End) // a job's deadline depends on its lease
-			must(t, os.WriteFile(s.db.Path()+".usage", released.Unpack(t, release+".db.usage.gz"), 0o600))
+			must(t, os.WriteFile(s.db.Path()+".usage", released.Read(t, release, "locks.db.usage"), 0o600))
 			released.WantRecords(t, release, s)
 		})
 	}
@@ -79,7 +79,7 @@ func TestReleasedRecords_LoadIntact(t *testing.T) {
 
 func openReleasedRegistry(t *testing.T, release string) changes.Storage {
 	path := filepath.Join(t.TempDir(), "registry.db")
-	must(t, os.WriteFile(path, released.Unpack(t, release+".registry.db.gz"), 0o600))
+	must(t, os.WriteFile(path, released.Read(t, release, "registry.db"), 0o600))
 	return openRegistry(t, path, false)
 }
 
@@ -93,7 +93,7 @@ func TestReleasedReceipts_MatchTheirRegistry(t *testing.T) {
 	for _, release := range released.Since(released.FirstWithReceipts) {
 		t.Run(release, func(t *testing.T) {
 			s := openTempStore(t)
-			must(t, os.WriteFile(s.db.Path()+".usage", released.Unpack(t, release+".db.usage.gz"), 0o600))
+			must(t, os.WriteFile(s.db.Path()+".usage", released.Read(t, release, "locks.db.usage"), 0o600))
 			released.WantNoLoss(t, release, s, openReleasedRegistry(t, release))
 		})
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -28,10 +27,8 @@ var fixtureCharge = ratelimit.Charge{Project: uuid.MustParse("6f1c1a52-8a53-4c2b
 // written, when only report:1 to report:3 remain of the five leases.
 func openFixture(t *testing.T, name string) *Store {
 	t.Helper()
-	data, err := os.ReadFile("testdata/" + name + ".json")
-	must(t, err)
 	var fixture struct{ Commands [][]any }
-	must(t, json.Unmarshal(data, &fixture))
+	must(t, json.Unmarshal(released.Read(t, name, "commands.json"), &fixture))
 	server := redistest.Start(t)
 	client := server.Client(t)
 	for _, command := range fixture.Commands {
@@ -44,7 +41,7 @@ func openFixture(t *testing.T, name string) *Store {
 
 func TestReleasedFormats_LoadIntact(t *testing.T) {
 	t.Parallel()
-	for name, holder := range map[string]string{"format1": "", "format2": "cron-3 pid 4711"} {
+	for name, holder := range map[string]string{"0.1.0": "", "0.2.0": "cron-3 pid 4711"} {
 		t.Run(name, func(t *testing.T) {
 			s := openFixture(t, name)
 			must(t, ping(s))
@@ -79,7 +76,7 @@ func TestReleasedFormats_LoadIntact(t *testing.T) {
 
 func TestReleasedFormats_FreeAllKeepsFencingCounter(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"format1", "format2"} {
+	for _, name := range []string{"0.1.0", "0.2.0"} {
 		s := openFixture(t, name)
 		if freed, err := s.FreeAll(t.Context(), fixtureCharge.Project); freed != 3 || err != nil {
 			t.Errorf("%s: freed %d locks, %v; want 3", name, freed, err)
@@ -100,7 +97,7 @@ func openRelease(t *testing.T, release string) *Store {
 	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", server.Addr)
 	must(t, err)
 	defer conn.Close() //nolint:errcheck // read to EOF below
-	_, err = conn.Write(append(released.Unpack(t, release+".aof.gz"), "QUIT\r\n"...))
+	_, err = conn.Write(append(released.Read(t, release, "appendonly.aof"), "QUIT\r\n"...))
 	must(t, err)
 	if replies, err := io.ReadAll(conn); err != nil || bytes.Contains(replies, []byte("\n-")) {
 		t.Fatalf("replaying the commands: %s, %v", replies, err)
