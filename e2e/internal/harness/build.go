@@ -13,10 +13,9 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-)
 
-// previousRelease is the commit of the previous release, which must be able to share a store with this version.
-const previousRelease = "4225b4a0"
+	"github.com/project-locks/gateway/internal/testkit"
+)
 
 var binary string // set by Suite.Run
 
@@ -40,18 +39,24 @@ func BuildLikeRelease(path string) error {
 	return runTool("make", "-C", RepoPath("."), "build", "OUTPUT="+path)
 }
 
-// PreviousBinary returns the path of the previous release's binary. The first call builds it from git history, unless
-// an earlier test run already did.
+// PreviousBinary returns the path of the previous release's binary, which must be able to share a store with this
+// version. The first call builds it from git history, unless an earlier test run already did.
 func PreviousBinary(t testing.TB) string {
 	t.Helper()
 	path, err := previousBinary()
 	if err != nil {
-		t.Fatalf("building the gateway of commit %s: %v", previousRelease, err)
+		t.Fatalf("building the previous release: %v", err)
 	}
 	return path
 }
 
-var previousBinary = sync.OnceValues(func() (string, error) { return BinaryAt(previousRelease) })
+var previousBinary = sync.OnceValues(func() (string, error) {
+	releases, err := testkit.Releases(RepoPath("CHANGELOG.md"))
+	if err != nil {
+		return "", err
+	}
+	return BinaryAt(releases[0].Commit)
+})
 
 // BinaryAt returns the path of a release build of the given commit, and builds it if necessary.
 func BinaryAt(commit string) (string, error) {
