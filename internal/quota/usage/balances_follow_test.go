@@ -120,7 +120,7 @@ func TestReview_LoadsBalancesForNewQuotasWithoutRequests(t *testing.T) {
 				for range c.projects {
 					entries = append(entries, Entry{Project: uuid.New(), Sums: Sums{Counts: Counts{Requests: 10}}})
 				}
-				if err := addOnly(t.Context(), s, Day.At(time.Now()), entries); err != nil {
+				if err := (&copyWriter{Storage: s, name: uuid.NewString()}).add(t.Context(), Day.At(time.Now()), entries); err != nil {
 					t.Fatal(err)
 				}
 
