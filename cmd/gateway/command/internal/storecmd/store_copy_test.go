@@ -15,9 +15,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/setup/build"
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/internal/testkit"
@@ -102,6 +104,29 @@ func TestStoreCopy_FailsIfUsageServerIsDown(t *testing.T) {
 	err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output, Environ: environ}, []string{"env:GATEWAY_STORE", "bolt://" + from + ".backup"})
 	if !strings.Contains(fmt.Sprint(err), "not all usage") || strings.Contains(fmt.Sprint(err, &output), "copied and verified") {
 		t.Errorf("the backup returned %v and said:\n%s\nwant an error about usage", err, &output)
+	}
+}
+
+func TestStoreCopy_WarnsAboutRunningGateways(t *testing.T) {
+	live, backup := redistest.Start(t).URL(), "bolt://"+t.TempDir()+"/backup.db"
+	g := clitest.StartGateway(t, map[string]string{"GATEWAY_STORE": live})
+	output := func(from, to string) string {
+		var printed testkit.Log
+		if err := storeCopy(t.Context(), cli.Env{Stdout: &printed, Stderr: &printed}, []string{from, to}); err != nil {
+			t.Fatalf("copying %s to %s: %v", from, to, err)
+		}
+		return printed.String()
+	}
+	warning := func(side string) string {
+		return "using " + side + ", unless they were killed in the last 70 seconds: " + build.Instance()
+	}
+
+	testkit.Eventually(t, "a backup warns about the gateway", func() bool { return strings.Contains(output(live, backup), warning("FROM")) })
+	clitest.WantTexts(t, output(redistest.Start(t).URL(), live), warning("TO"))
+
+	g.ShutDown()
+	if got := output(live, backup); strings.Contains(got, "these gateways") {
+		t.Errorf("a backup after a clean stop printed:\n%s\nwant no warning about gateways", got)
 	}
 }
 
