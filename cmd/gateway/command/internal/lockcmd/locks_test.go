@@ -44,7 +44,7 @@ func TestLocks_ListShowAndFree(t *testing.T) {
 		{"locks show build --json", "", []string{`{"key":"build","held":false}`}, "slot"},
 		{"locks free build --yes", "", []string{"Nothing was freed", "\nbuild.slot-2 "}, "is free"},
 		{"locks show", "", []string{cli.ErrUsage.Error()}, ""},
-		{"locks free import", "\n", []string{"Held by cron-3 for ", "Free it? [y/N] ", "not freed"}, "Freed"},
+		{"locks free import", "\n", []string{"Held by cron-3 for ", "this holder keeps working. Free it? [y/N] ", "not freed"}, "Freed"},
 		{"locks free import", "", []string{"use --yes in scripts"}, "Freed"},
 		{"locks free import --yes --token 1", "", []string{"lock_changed"}, "Freed"},
 		{"locks free import", "y\n", []string{"Freed. If its holder is still running, it keeps working"}, ""},
