@@ -129,6 +129,11 @@ func start(t *testing.T, program string, s store) *recording {
 	settings["GATEWAY_AUDIT_FORWARDED"] = "all"
 	settings["GATEWAY_AUDIT_STRICT"] = "true"
 
+	// Both limits are above the defaults, so the retention note affects a gateway that doesn't set them.
+	settings["GATEWAY_AUDIT_HISTORY_AGE"] = "30d"
+	settings["GATEWAY_AUDIT_HISTORY_SIZE"] = "2GiB"
+	r.records["retention"] = "keeps events for 30 days, or less if they need more than 2 GiB"
+
 	r.g = harness.New(t, settings)
 	r.g.Program = program
 	r.fleet = fleet

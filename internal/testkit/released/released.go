@@ -8,12 +8,14 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -114,6 +116,10 @@ func (a Acknowledged) WantLeases(t *testing.T, s Store) {
 // are appended.
 func WantHistory(t *testing.T, name string, keeper audit.Keeper) {
 	t.Helper()
+	if name != FirstWithHistory { // that release has no records.json
+		checkRetention(t, keeper, readRecords(t, name).Retention)
+	}
+
 	h := historytest.Open(t, keeper, audit.Retention{Age: keepForever})
 	var all []*audit.Entry
 	queries := []audit.Query{{Limit: 1000}}
@@ -143,4 +149,19 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// checkRetention checks the limits that apply if none are configured. want is empty if the release didn't record any.
+func checkRetention(t *testing.T, keeper audit.Keeper, want string) {
+	t.Helper()
+	if want == "" {
+		return
+	}
+
+	h := historytest.Open(t, keeper, audit.Retention{})
+	got, err := h.(*history.History).Check(t.Context()) //nolint:errcheck,forcetypeassert // all our stores return this type
+	if err != nil || !strings.HasPrefix(got, want) {
+		t.Errorf("retention without settings: got %q and error %v, want %q", got, err, want)
+	}
+	must(t, h.Close()) // a local file can't be reopened until it's closed
 }
