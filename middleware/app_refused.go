@@ -1,0 +1,41 @@
+package middleware
+
+import (
+	"errors"
+	"io"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/transport/clientconn"
+)
+
+// A refused request keeps its connection if its chunked body ends within these limits. Always closing the connection
+// would cost a client that retries a TLS handshake for each 429.
+const (
+	refusedBodyWait = 2 * time.Millisecond // many clients send even a small body in several packets
+	maxRefusedBody  = 256 << 10            // bytes; fasthttp's limit for an unread body of known length
+)
+
+// discardRefusedBody reads the rest of a chunked body if the response is a refusal, and announces that the connection
+// will close unless the body ends. Left to itself, fasthttp gives up on a large body only after it has responded. It
+// then closes the connection unannounced, and the client's next request fails.
+//
+// Nothing else may be reading the body.
+func discardRefusedBody(c *fasthttp.RequestCtx) {
+	body := c.RequestBodyStream() // nil if the client is still waiting for 100 Continue
+	isRefused := c.Response.StatusCode() >= fasthttp.StatusMultipleChoices
+	if body == nil || !isRefused || c.Response.ConnectionClose() || clientconn.StreamOf(c.Conn()) != nil { // an HTTP/2 stream is never reused
+		return
+	}
+
+	deadline := time.Now() // allows reading only what is already buffered
+	if mayWait(c) {
+		deadline = deadline.Add(refusedBodyWait)
+	}
+	_ = c.SetReadDeadline(deadline) // fails only on a closed connection; fasthttp clears it before the next request
+
+	if _, err := io.CopyN(io.Discard, body, maxRefusedBody+1); !errors.Is(err, io.EOF) {
+		c.SetConnectionClose()
+	}
+}
