@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // makeRun starts the same gateway as `make run`. The log may not exist yet, so grep needs -s. Otherwise its error message
@@ -80,6 +81,25 @@ func TestReadme_PolicyQuotaAndAuditExample(t *testing.T) {
 	inEachShell(t, func(t *testing.T, paste func(string) string) {
 		wantShownOutput(t, runReadme(t, stop+paste(withFreePorts(t, script, "3000"))), edge, lookup)
 	})
+}
+
+func TestReadme_MiddlewareServesAFirstLock(t *testing.T) {
+	t.Parallel()
+	redis := harness.StartRedis(t)
+	local := strings.NewReplacer("127.0.0.1:3000", redistest.FreeAddr(t), "127.0.0.1:6379", redis.Addr)
+
+	source := local.Replace(fixture.CodeBlocks(t, readmeSection(t, "Use it as middleware"), "go")[0])
+	app := filepath.Join(t.TempDir(), "app")
+	if err := harness.Build(harness.RepoPath("."), harness.WriteFile(t, "main.go", source), app); err != nil {
+		t.Fatal(err)
+	}
+
+	script := local.Replace(commandsOf(t, guideSection(t, "embedding.md", "Your first lock")))
+	script = strings.Replace(script, "go build -o app", fmt.Sprintf("ln -s %q app", app), 1)
+	const hello = `curl -sS $LOCKS_URL/hello -H "Authorization: Bearer $LOCKS_KEY"`
+	if got := harness.RunShell(t, script+hello); !fixture.ContainsAll(got, []string{"I hold the lock\n", "Hello"}) {
+		t.Errorf("the commands printed\n%s\nwant the output of the locked command and the guarded route", got)
+	}
 }
 
 func readmeSection(t *testing.T, title string) string {
