@@ -40,6 +40,22 @@ func parsableCookies(header []byte) []byte {
 	return []byte(strings.Join(cookies, ";"))
 }
 
+// addCookiePlaceholders adds an empty "team=" cookie if the client sent "team; team=red". fasthttp reads the bare word as a
+// value without a name, but net/http reads it as an empty team, which would hide the one that a hook sets. Without the
+// placeholder, setting team=red would change nothing, so mergeCookies wouldn't get to drop the bare word.
+func addCookiePlaceholders(to *fasthttp.RequestHeader, lines []byte) {
+	if to.Cookie("") == nil {
+		return
+	}
+
+	cookies := cookiesByName(lines)
+	for _, word := range slices.Compact(cookies[""]) {
+		if cookies[word] != nil {
+			to.Add(fasthttp.HeaderCookie, word+"=")
+		}
+	}
+}
+
 // mergeCookies returns the Cookie header to send to the API. Cookies that no hook touched come first, exactly as the
 // client sent them. The arguments are three versions of the header lines: as the client sent them, as the hooks
 // received them, and as the hooks left them.
@@ -55,7 +71,7 @@ func mergeCookies(sent, before, after []byte) []byte {
 
 	var merged [][]byte
 	for name, cookie := range cookiesIn(sent) {
-		if !changed[string(name)] {
+		if !changed[string(name)] && !changed[string(cookie)] { // the API may read a bare word as a name
 			merged = append(merged, cookie)
 		}
 	}

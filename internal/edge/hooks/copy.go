@@ -114,6 +114,7 @@ func (s *Set) copyHeaders(to *fasthttp.RequestHeader, lines []byte) {
 			to.Add(usual, "")
 		}
 	}
+	addCookiePlaceholders(to, lines)
 }
 
 func isOddPunctuation(c rune) bool {
