@@ -5,10 +5,13 @@
 package preflight
 
 import (
+	"strings"
+
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/browser"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // Kind classifies a request for preflight handling.
@@ -23,8 +26,8 @@ const (
 	// a preflight, because the API may treat it as one.
 	Lookalike
 
-	// AnswerOnly is a preflight with a method override or an upgrade. The gateway can answer it but must not forward it
-	// unchecked, because the API might mistake it for another request.
+	// AnswerOnly is a preflight with a method override, an upgrade or a Connection header that removes its CORS headers.
+	// The gateway can answer it but must not forward it unchecked, because the API might mistake it for another request.
 	AnswerOnly
 
 	// Forwardable is a preflight that the API can't mistake for another request.
@@ -38,10 +41,23 @@ func KindOf(h *fasthttp.RequestHeader, hasFence bool) Kind {
 		return None
 	case hasFence || browser.HasBody(h) || len(h.Peek(fasthttp.HeaderOrigin)) == 0:
 		return Lookalike
-	case browser.OverridesMethod(h) || browser.WantsWebSocket(h):
+	case browser.OverridesMethod(h) || browser.WantsWebSocket(h) || losesCORSHeaders(h):
 		return AnswerOnly
 	}
 	return Forwardable
+}
+
+// losesCORSHeaders reports whether the Connection header lists a header that identifies a preflight. The proxy drops
+// listed headers, so the API's CORS middleware would pass the request on to its handler.
+func losesCORSHeaders(h *fasthttp.RequestHeader) bool {
+	var buffer [64]byte
+	for name := range strings.SplitSeq(clientconn.JoinHeader(h, fasthttp.HeaderConnection), ",") {
+		switch string(clientconn.NormalizeHeader(buffer[:0], []byte(name))) {
+		case "origin", "accesscontrolrequestmethod":
+			return true
+		}
+	}
+	return false
 }
 
 // Action is what a route does with a request.
