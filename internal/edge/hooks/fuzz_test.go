@@ -32,7 +32,7 @@ func FuzzCookies(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, values string) {
 		sent := strings.Split(values, "\n")
-		if !httpguts.ValidHeaderFieldValue(strings.Join(sent, "")) { // the server refuses it
+		if !httpguts.ValidHeaderFieldValue(strings.Join(sent, "")) || len(values) > 2000 { // net/http limits the number of cookies
 			return
 		}
 		r := &Request{set: set}
@@ -69,9 +69,10 @@ func FuzzCookies(f *testing.F) {
 
 // cookieValues returns the values that net/http finds for a name.
 func cookieValues(headers []string, name string) (values []string) {
-	header := strings.ReplaceAll(strings.Join(headers, ";"), `\`, "/") // net/http drops values with backslashes, but other servers don't
+	// net/http drops values with backslashes or tabs, but other servers don't.
+	header := strings.NewReplacer(`\`, "/", "\t", " ").Replace(strings.Join(headers, ";"))
 	for _, cookie := range (&http.Request{Header: http.Header{"Cookie": {header}}}).CookiesNamed(name) {
-		values = append(values, cookie.Value)
+		values = append(values, strings.TrimSpace(cookie.Value))
 	}
 	return values
 }
