@@ -22,35 +22,33 @@ func RunningOnlyIn(ctx context.Context, other, own lists.Storage) (names []strin
 	if err != nil {
 		return nil, err
 	}
-
-	for _, b := range there.heartbeats {
-		if b.isRunning() && here.lastReportOf(b).Before(b.Reported) {
-			names = append(names, b.Gateway)
-		}
-	}
-	return names, nil
+	return there.runningOnlyHere(here), nil
 }
 
 // RunningDuringCopy returns the names of the gateways that seem to be using a copy's source or target. It treats a
 // store that can't be read as unused, because [Copy] reports that error.
 //
-// A copy also copies heartbeats, so a gateway can have one in both stores. The newer one shows where it runs, or that
-// it has stopped.
-func RunningDuringCopy(ctx context.Context, from, to lists.Storage) (inSource, inTarget []string) {
+// A copy also copies heartbeats, so a gateway can have one in both stores. Only the newer one counts.
+func RunningDuringCopy(ctx context.Context, from, to lists.Storage) (names []string) {
 	source, _ := readState(ctx, from)
 	target, _ := readState(ctx, to)
 
 	for _, b := range source.heartbeats {
 		if b.isRunning() && !target.lastReportOf(b).After(b.Reported) {
-			inSource = append(inSource, b.Gateway)
+			names = append(names, b.Gateway)
 		}
 	}
-	for _, b := range target.heartbeats {
-		if b.isRunning() && source.lastReportOf(b).Before(b.Reported) {
-			inTarget = append(inTarget, b.Gateway)
+	return append(names, target.runningOnlyHere(source)...)
+}
+
+// runningOnlyHere returns the names of the running gateways whose heartbeat in s is newer than any in other.
+func (s state) runningOnlyHere(other state) (names []string) {
+	for _, b := range s.heartbeats {
+		if b.isRunning() && other.lastReportOf(b).Before(b.Reported) {
+			names = append(names, b.Gateway)
 		}
 	}
-	return inSource, inTarget
+	return names
 }
 
 // isRunning reports whether the gateway seems to be running. A killed one does so for up to silentAge.

@@ -33,32 +33,30 @@ func TestRunningOnlyIn_ListsGatewaysStillUsingOtherStore(t *testing.T) {
 	})
 }
 
-func TestRunningDuringCopy_ListsEachGatewayWhereItRuns(t *testing.T) {
+func TestRunningDuringCopy_ListsEachRunningGatewayOnce(t *testing.T) {
 	inBubble(t, func(t *testing.T, live *server) {
-		want := func(when string, from, to *server, wantSource, wantTarget []string) {
+		backup := newServer(t)
+		want := func(when string, want ...string) {
 			t.Helper()
-			inSource, inTarget := RunningDuringCopy(t.Context(), from.lists, to.lists)
-			if !slices.Equal(inSource, wantSource) || !slices.Equal(inTarget, wantTarget) {
-				t.Errorf("%s: got %q in the source and %q in the target, want %q and %q", when, inSource, inTarget, wantSource, wantTarget)
+			inBackup, inRestore := RunningDuringCopy(t.Context(), live.lists, backup.lists), RunningDuringCopy(t.Context(), backup.lists, live.lists)
+			if !slices.Equal(inBackup, want) || !slices.Equal(inRestore, want) {
+				t.Errorf("%s: got %q for a backup and %q for a restore, want %q", when, inBackup, inRestore, want)
 			}
 		}
-		backup, running := newServer(t), []string{"g1"}
 
 		m := live.gateway()
-		want("while a gateway uses the source", live, backup, running, nil)
-		want("while a gateway uses the target", backup, live, nil, running)
-
+		want("while a gateway runs", "g1")
 		live.copyTo(backup)
-		want("when that copy is repeated", live, backup, running, nil)
+		want("once its heartbeat has been copied", "g1")
 
 		sleep(time.Second)
 		m.Close(t.Context())
 		live.forget(m)
-		want("when it's repeated after a clean stop", live, backup, nil, nil)
-		want("when it's restored after a clean stop", backup, live, nil, nil)
+		want("after a clean stop")
 
 		live.forget(live.gateway())
+		want("right after a crash", "g2")
 		sleep(silentAge + time.Second)
-		want("long after a crash", live, backup, nil, nil)
+		want("long after a crash")
 	})
 }

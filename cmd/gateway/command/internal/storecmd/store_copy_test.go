@@ -117,12 +117,10 @@ func TestStoreCopy_WarnsAboutRunningGateways(t *testing.T) {
 		}
 		return printed.String()
 	}
-	warning := func(side string) string {
-		return "using " + side + ", unless they were killed in the last 70 seconds: " + build.Instance()
-	}
+	warning := "using FROM or TO, unless they were killed in the last 70 seconds: " + build.Instance()
 
-	testkit.Eventually(t, "a backup warns about the gateway", func() bool { return strings.Contains(output(live, backup), warning("FROM")) })
-	clitest.WantTexts(t, output(redistest.Start(t).URL(), live), warning("TO"))
+	testkit.Eventually(t, "a backup warns about the gateway", func() bool { return strings.Contains(output(live, backup), warning) })
+	clitest.WantTexts(t, output(redistest.Start(t).URL(), live), warning)
 
 	g.ShutDown()
 	if got := output(live, backup); strings.Contains(got, "these gateways") {
