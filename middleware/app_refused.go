@@ -11,15 +11,15 @@ import (
 )
 
 // A refused request keeps its connection if its chunked body ends within these limits. Always closing the connection
-// would cost a client that retries a TLS handshake for each 429.
+// would force a retrying client to repeat the TLS handshake after each 429.
 const (
 	refusedBodyWait = 2 * time.Millisecond // many clients send even a small body in several packets
 	maxRefusedBody  = 256 << 10            // bytes; fasthttp's limit for an unread body of known length
 )
 
-// discardRefusedBody reads the rest of a chunked body if the response is a refusal, and announces that the connection
-// will close unless the body ends. Left to itself, fasthttp gives up on a large body only after it has responded. It
-// then closes the connection unannounced, and the client's next request fails.
+// discardRefusedBody reads the rest of a chunked body if the response is a refusal. If the body doesn't end within the
+// limits, it sets Connection: close. On its own, fasthttp gives up on a large body only after it has responded. It
+// then closes the connection without warning, and the client's next request fails.
 //
 // Nothing else may be reading the body.
 func discardRefusedBody(c *fasthttp.RequestCtx) {

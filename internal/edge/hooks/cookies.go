@@ -41,8 +41,8 @@ func parsableCookies(header []byte) []byte {
 }
 
 // addCookiePlaceholders adds an empty "team=" cookie if the client sent "team; team=red". fasthttp reads the bare word as a
-// value without a name, but net/http reads it as an empty team, which would hide the one that a hook sets. Without the
-// placeholder, setting team=red would change nothing, so mergeCookies wouldn't get to drop the bare word.
+// value without a name, but net/http reads it as an empty team cookie, which would hide the one that a hook sets.
+// Without the placeholder, setting team=red wouldn't count as a change, so mergeCookies wouldn't drop the bare word.
 func addCookiePlaceholders(to *fasthttp.RequestHeader, lines []byte) {
 	if to.Cookie("") == nil {
 		return

@@ -11,7 +11,7 @@ import (
 // ErrOvertaken means that a copy stopped because another one started writing to the same target.
 var ErrOvertaken = errors.New("another copy into the same store has overtaken this one")
 
-// copyWriterName is shared by all copies. Two concurrent copies would both add what is missing, so each starts by
+// copyWriterName is shared by all copies. Two concurrent copies would both add the missing usage, so each starts by
 // moving this writer's position far ahead. The store then ignores the other copy's writes.
 const copyWriterName = "store copy"
 
@@ -49,7 +49,7 @@ func (w *copyWriter) raise(ctx context.Context, p Period, wanted map[uuid.UUID]*
 	return w.add(ctx, p, entries)
 }
 
-// overtake stops any other copy. The jump is random so that copies that start together get different positions. A
+// overtake stops any other copy. The jump is random so that simultaneous copies get different positions. A
 // store saves a position only along with an entry, so overtake adds an empty one for a project that is about to get usage.
 func (w *copyWriter) overtake(ctx context.Context, p Period, project uuid.UUID) error {
 	last, err := w.Add(ctx, w.batch(p, nil))

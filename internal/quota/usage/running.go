@@ -51,7 +51,7 @@ func (s state) runningOnlyHere(other state) (names []string) {
 	return names
 }
 
-// isRunning reports whether the gateway seems to be running. A killed one does so for up to silentAge.
+// isRunning reports whether the gateway seems to be running. That stays true for up to silentAge after it's killed.
 func (h heartbeat) isRunning() bool {
 	return !h.Complete && h.Ended.IsZero() && time.Since(h.Reported) <= silentAge
 }

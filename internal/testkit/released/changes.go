@@ -26,7 +26,7 @@ func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
 		}
 	}
 	if len(want) == 0 {
-		t.Fatalf("the records.json of %s has no changes", name)
+		t.Fatalf("%s: records.json has no changes", name)
 	}
 
 	storage := history.UsageAndListsOf(historytest.Open(t, keeper, audit.Retention{Age: keepForever})).Usage

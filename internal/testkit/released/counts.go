@@ -17,7 +17,7 @@ func WantWindows(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	windows := readRecords(t, name).Windows
 	if len(windows) == 0 {
-		t.Fatalf("the records.json of %s has no windows", name)
+		t.Fatalf("%s: records.json has no windows", name)
 	}
 
 	for _, w := range windows {
@@ -34,7 +34,7 @@ func WantTotals(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	totals := readRecords(t, name).Totals
 	if len(totals) == 0 {
-		t.Fatalf("the records.json of %s has no totals", name)
+		t.Fatalf("%s: records.json has no totals", name)
 	}
 
 	for _, total := range totals {
@@ -49,7 +49,7 @@ func WantLevels(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	levels := readRecords(t, name).Levels
 	if len(levels) == 0 {
-		t.Fatalf("the records.json of %s has no levels", name)
+		t.Fatalf("%s: records.json has no levels", name)
 	}
 
 	for _, l := range levels {

@@ -14,7 +14,7 @@ func WantDays(t *testing.T, name string, s store.Store) {
 	t.Helper()
 	days := readRecords(t, name).Days
 	if len(days) == 0 {
-		t.Fatalf("the records.json of %s has no callers' days", name)
+		t.Fatalf("%s: records.json has no callers' days", name)
 	}
 
 	for _, day := range days {

@@ -1,4 +1,4 @@
-// Package released provides checks that a store can open data written by earlier releases of the gateway. testdata has
+// Package released provides checks that a store can open data written by earlier releases of the gateway. testdata holds
 // an archive for each release, with that data and what the released gateway reported about it. See README.md.
 package released
 

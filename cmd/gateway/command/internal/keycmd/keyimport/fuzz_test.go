@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// FuzzRead checks that a file reads the same after Windows has saved it, and that no error repeats a key.
+// FuzzRead checks that a file parses the same with a byte order mark and CRLF, and that no error includes a key.
 func FuzzRead(f *testing.F) {
 	for _, seed := range []string{
 		"project,key,permissions,expires_at,revoked\nacme,KEY,\"a,b\",2100-01-31T11:00:00Z,false\n",
