@@ -5,8 +5,6 @@
 package preflight
 
 import (
-	"strings"
-
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs/policy"
@@ -50,14 +48,8 @@ func KindOf(h *fasthttp.RequestHeader, hasFence bool) Kind {
 // losesCORSHeaders reports whether the Connection header lists a header that identifies a preflight. The proxy drops
 // listed headers, so the API's CORS middleware would pass the request on to its handler.
 func losesCORSHeaders(h *fasthttp.RequestHeader) bool {
-	var buffer [64]byte
-	for name := range strings.SplitSeq(clientconn.JoinHeader(h, fasthttp.HeaderConnection), ",") {
-		switch string(clientconn.NormalizeHeader(buffer[:0], []byte(name))) {
-		case "origin", "accesscontrolrequestmethod":
-			return true
-		}
-	}
-	return false
+	named := clientconn.NamedInConnection(h)
+	return named["origin"] || named["accesscontrolrequestmethod"]
 }
 
 // Action is what a route does with a request.
