@@ -29,7 +29,7 @@ func FuzzMatch(f *testing.F) {
 		parts := regexp.MustCompile("^" + wildcards.Replace(regexp.QuoteMeta(text)) + "$").FindStringSubmatch(origin)
 		want := parts != nil
 		if len(parts) > 1 {
-			port, _ := strconv.Atoi(parts[1]) // 0 if there is none
+			port, _ := strconv.Atoi(parts[1]) // 0 if the origin has no port
 			want = port <= 65535
 		}
 		if got := Match([]Pattern{pattern}, origin); got != want {

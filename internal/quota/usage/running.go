@@ -22,7 +22,7 @@ func RunningOnlyIn(ctx context.Context, other, own lists.Storage) (names []strin
 	if err != nil {
 		return nil, err
 	}
-	return there.runningOnlyHere(here), nil
+	return there.runningAheadOf(here), nil
 }
 
 // RunningDuringCopy returns the names of the gateways that seem to be using a copy's source or target. It treats a
@@ -38,11 +38,11 @@ func RunningDuringCopy(ctx context.Context, from, to lists.Storage) (names []str
 			names = append(names, b.Gateway)
 		}
 	}
-	return append(names, target.runningOnlyHere(source)...)
+	return append(names, target.runningAheadOf(source)...)
 }
 
-// runningOnlyHere returns the names of the running gateways whose heartbeat in s is newer than any in other.
-func (s state) runningOnlyHere(other state) (names []string) {
+// runningAheadOf returns the names of the running gateways whose heartbeat in s is newer than any in other.
+func (s state) runningAheadOf(other state) (names []string) {
 	for _, b := range s.heartbeats {
 		if b.isRunning() && other.lastReportOf(b).Before(b.Reported) {
 			names = append(names, b.Gateway)
