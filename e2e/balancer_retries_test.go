@@ -1,0 +1,113 @@
+package e2e
+
+import (
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
+)
+
+// A gateway can crash, or close an idle connection, just as haproxy sends it a request. Some workers give up after one
+// failed renewal, so haproxy must resend renewals. It must resend nothing else: a repeated force release, for example,
+// could end the next holder's lease.
+func TestBalancer_DocumentedHAProxyResendsOnlyUnansweredRenewals(t *testing.T) {
+	t.Parallel()
+	token := uuid.New()
+	cases := []struct {
+		name     string
+		request  harness.Request
+		status   int
+		arrivals int
+	}{
+		{"renewal", harness.Renew("a", token, 30), http.StatusOK, 2},
+		{"renewal with POST", harness.Acquire("b", token, 30).With("X-HTTP-Method-Override", "PATCH"), http.StatusOK, 2},
+		{"acquire", harness.Acquire("c", token, 30), http.StatusBadGateway, 1},
+		{"force release", harness.ForceRelease("d"), http.StatusBadGateway, 1},
+	}
+
+	for _, recipe := range []string{"../docs/production.md", "../docs/locks-only.md", "../deploy/haproxy/regional.cfg"} {
+		for _, ending := range []connectionEnding{endByClose, endByReset} {
+			gateways := &droppingGateways{ending: ending, arrivals: map[string]int{}}
+			balancer := harness.New(t, nil) // never started; only used to create the client
+			balancer.URL = "http://" + startHAProxyWith(t, "default_backend with_store", withStoreBackend(t, recipe),
+				"server one "+gateways.start(t), "server two "+gateways.start(t))
+
+			for _, c := range cases {
+				got := balancer.Client(t, uuid.New()).Do(c.request)
+				if arrivals := gateways.count(c.request.Path); got.Status != c.status || arrivals != c.arrivals {
+					t.Errorf("%s, %s, connection %s: got status %d after %d attempts, want %d after %d",
+						recipe, c.name, ending, got.Status, arrivals, c.status, c.arrivals)
+				}
+			}
+		}
+	}
+}
+
+// withStoreBackend returns a recipe's backend for lock requests, without its servers and their options.
+func withStoreBackend(t *testing.T, recipe string) string {
+	backend := regexp.MustCompile(`(?m)^backend with_store\b.*\n(  .*\n)+`).FindString(harness.ReadFile(t, recipe))
+	if backend == "" {
+		t.Fatalf("%s has no backend named with_store", recipe)
+	}
+	return regexp.MustCompile(`(?m)^  (default-)?server .*\n`).ReplaceAllString(backend, "")
+}
+
+// connectionEnding is how a mock gateway drops a connection.
+type connectionEnding string
+
+const (
+	endByClose connectionEnding = "closed"
+	endByReset connectionEnding = "reset"
+)
+
+// droppingGateways are mocks that drop the connection of the first request for each path, and respond to later ones.
+type droppingGateways struct {
+	ending connectionEnding
+
+	mu       sync.Mutex
+	arrivals map[string]int // by path, across all the mocks
+}
+
+// start starts one more mock and returns its address.
+func (g *droppingGateways) start(t *testing.T) string {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body) // unread data would turn a close into a reset
+		if g.record(r.URL.Path) > 1 {
+			return
+		}
+
+		conn, _, err := http.NewResponseController(w).Hijack()
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		if tcp, ok := conn.(*net.TCPConn); ok && g.ending == endByReset {
+			_ = tcp.SetLinger(0)
+		}
+		_ = conn.Close()
+	}))
+	t.Cleanup(server.Close)
+	return strings.TrimPrefix(server.URL, "http://")
+}
+
+// record counts a request and returns the path's new total.
+func (g *droppingGateways) record(path string) int {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.arrivals[path]++
+	return g.arrivals[path]
+}
+
+func (g *droppingGateways) count(path string) int {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.arrivals[path]
+}
