@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -33,11 +34,17 @@ type link struct {
 	address string
 
 	mu    sync.Mutex
-	conns []net.Conn
+	conns []linkConn
+}
+
+// linkConn is a client's connection to a link.
+type linkConn struct {
+	*net.TCPConn
+	ended chan struct{} // closed when the link stops relaying it
 }
 
 func startLink(t *testing.T, server string) *link {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,11 +53,16 @@ func startLink(t *testing.T, server string) *link {
 	l := &link{address: listener.Addr().String()}
 	distant := relay.Distant(t, server, 40*time.Millisecond)
 	go func() {
-		for near, err := listener.Accept(); err == nil; near, err = listener.Accept() {
+		for near, err := listener.AcceptTCP(); err == nil; near, err = listener.AcceptTCP() {
+			conn := linkConn{TCPConn: near, ended: make(chan struct{})}
 			l.mu.Lock()
-			l.conns = append(l.conns, near)
+			l.conns = append(l.conns, conn)
 			l.mu.Unlock()
-			go pipe(near, distant)
+
+			go func() {
+				defer close(conn.ended)
+				pipe(near, distant)
+			}()
 		}
 	}()
 	return l
@@ -78,11 +90,17 @@ func (l *link) opened() int {
 	return len(l.conns)
 }
 
-func (l *link) closeConnections() {
+// closeConnections closes the link's side of each connection and waits for the client to close the other. Until then,
+// haproxy could use one of them for a request and another for its only retry.
+func (l *link) closeConnections(t *testing.T) {
+	t.Helper()
 	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, conn := range l.conns {
-		_ = conn.Close()
+	conns := slices.Clone(l.conns)
+	l.mu.Unlock()
+
+	for _, conn := range conns {
+		_ = conn.CloseWrite() // fails if the connection has already ended
+		testkit.Receive(t, conn.ended, "haproxy to close its side of the connection")
 	}
 }
 
@@ -185,7 +203,7 @@ func TestRegions_DocumentedHAProxyRoutesLocksToHomeRegion(t *testing.T) {
 	}
 
 	// An idle connection that was closed is replaced.
-	r.link.closeConnections()
+	r.link.closeConnections(t)
 	r.visitor(t).Renew("report", owner, 600).Granted(http.StatusOK)
 	if r.link.opened() == before {
 		t.Error("the renewal didn't use a new connection to home")
