@@ -68,7 +68,7 @@ const (
 	endByReset connectionEnding = "reset"
 )
 
-// droppingGateways are mocks that drop the connection of the first request for each path, and respond to later ones.
+// droppingGateways are mocks that drop the connection on the first request for each path and respond to later requests.
 type droppingGateways struct {
 	ending connectionEnding
 
@@ -76,7 +76,7 @@ type droppingGateways struct {
 	arrivals map[string]int // by path, across all the mocks
 }
 
-// start starts one more mock and returns its address.
+// start starts another mock and returns its address.
 func (g *droppingGateways) start(t *testing.T) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body) // unread data would turn a close into a reset

@@ -40,7 +40,7 @@ type link struct {
 // linkConn is a client's connection to a link.
 type linkConn struct {
 	*net.TCPConn
-	ended chan struct{} // closed when the link stops relaying it
+	ended chan struct{} // closed when the link stops relaying the connection
 }
 
 func startLink(t *testing.T, server string) *link {
@@ -90,8 +90,8 @@ func (l *link) opened() int {
 	return len(l.conns)
 }
 
-// closeConnections closes the link's side of each connection and waits for the client to close the other. Until then,
-// haproxy could use one of them for a request and another for its only retry.
+// closeConnections closes the link's side of each connection and waits for the client to close its side. Without the
+// wait, haproxy could send a request on one closed connection and its only retry on another.
 func (l *link) closeConnections(t *testing.T) {
 	t.Helper()
 	l.mu.Lock()
