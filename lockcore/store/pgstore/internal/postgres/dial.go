@@ -52,15 +52,29 @@ type dialedConn struct {
 	timeout  time.Duration // time limit for each read until the connection is established
 
 	mu          sync.Mutex // pgx may read in the background
+	deadline    time.Time  // the last value passed to SetDeadline
 	established bool
 	timedOut    bool
+}
+
+// SetDeadline records the deadline so that Read doesn't extend it. pgx cancels a connection attempt by setting one,
+// which can happen between two reads.
+func (c *dialedConn) SetDeadline(deadline time.Time) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.deadline = deadline
+	return c.Conn.SetDeadline(deadline)
 }
 
 func (c *dialedConn) Read(p []byte) (int, error) {
 	c.mu.Lock()
 	limited := !c.established
 	if limited {
-		_ = c.SetReadDeadline(time.Now().Add(c.timeout)) // if this fails, so will Read
+		limit := time.Now().Add(c.timeout)
+		if !c.deadline.IsZero() && c.deadline.Before(limit) {
+			limit = c.deadline
+		}
+		_ = c.SetReadDeadline(limit) // if this fails, so will Read
 	}
 	c.mu.Unlock()
 
