@@ -53,7 +53,9 @@ func TestResponse_KeepsClientConnectionAlive(t *testing.T) {
 	}
 	for _, pipelined := range []bool{false, true} {
 		t.Run(fmt.Sprintf("pipelined %t", pipelined), func(t *testing.T) {
-			client := startGateway(t, upstream).connect()
+			g := startGateway(t, upstream)
+			g.proxy.SetLastPartTimeout(testTimeout)
+			client := g.connect()
 			if pipelined {
 				go io.WriteString(client, strings.Join(texts, "")) //nolint:errcheck // a failure would show up as a missing response
 			}
