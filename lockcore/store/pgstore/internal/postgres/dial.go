@@ -57,8 +57,8 @@ type dialedConn struct {
 	timedOut    bool
 }
 
-// SetDeadline records the deadline so that Read doesn't extend it. pgx cancels a connection attempt by setting one,
-// which can happen between two reads.
+// SetDeadline records the deadline so that Read doesn't extend it. pgx cancels a connection attempt by setting an
+// expired deadline, and it may do so between two reads.
 func (c *dialedConn) SetDeadline(deadline time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -36,7 +36,7 @@ func TestDialedConn_ReadEndsAtTheEarlierLimit(t *testing.T) {
 
 				_, err := conn.Read(make([]byte, 1))
 				if got := time.Since(began); got != tc.want || !errors.Is(err, os.ErrDeadlineExceeded) {
-					t.Errorf("with a timeout of %v and deadlines %v: got %v after %v, want a timeout after %v", timeout, tc.deadlines, err, got, tc.want)
+					t.Errorf("Read with timeout %v and deadlines %v: got %v after %v, want os.ErrDeadlineExceeded after %v", timeout, tc.deadlines, err, got, tc.want)
 				}
 			})
 		})
