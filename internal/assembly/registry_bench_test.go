@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
-	"syscall"
 	"testing"
 	"time"
 
@@ -182,16 +181,10 @@ func send(b *testing.B, handler fasthttp.RequestHandler, method, path, authoriza
 
 // measure benchmarks operation. It also reports the process's CPU time, which is less sensitive to other load.
 func measure(b *testing.B, operation func()) {
-	cpuTime := func() time.Duration {
-		var usage syscall.Rusage
-		must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
-		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-	}
-
 	b.ReportAllocs()
-	before := cpuTime()
+	before := cpuTime(b)
 	for b.Loop() {
 		operation()
 	}
-	b.ReportMetric((cpuTime()-before).Seconds()*1e6/float64(b.N), "cpu-µs/op")
+	b.ReportMetric((cpuTime(b)-before).Seconds()*1e6/float64(b.N), "cpu-µs/op")
 }
