@@ -1,13 +1,11 @@
 package bench
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
-	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -62,7 +60,7 @@ func TestCompareOverload(t *testing.T) {
 func (s overloadScenario) deliveredShare(t *testing.T, path string) float64 {
 	c := newLoadClient(t, startMeasured(t, path, harness.Settings{
 		"GATEWAY_UPSTREAM": s.startAPI(t), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
-		overloadSetting(t, path): fmt.Sprint(s.workers * 3 / 2), // as the manual advises
+		"GATEWAY_UPSTREAM_CAPACITY": fmt.Sprint(s.workers * 3 / 2), // as the manual advises
 	}))
 
 	capacity := float64(s.workers) / s.work.Seconds()
@@ -78,21 +76,6 @@ func (s overloadScenario) deliveredShare(t *testing.T, path string) float64 {
 		}
 	})
 	return float64(delivered.Load()) / measured.Seconds() / capacity
-}
-
-// overloadSetting returns the setting that this binary's manual recommends against overload. Releases up to 0.6.0 refuse
-// to start with GATEWAY_UPSTREAM_CAPACITY.
-func overloadSetting(t *testing.T, path string) string {
-	const capacity = "GATEWAY_UPSTREAM_CAPACITY"
-	program, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	if bytes.Contains(program, []byte(capacity)) {
-		return capacity
-	}
-	return "GATEWAY_UPSTREAM_MAX_CONNS"
 }
 
 func (s overloadScenario) request(i int) harness.Request {

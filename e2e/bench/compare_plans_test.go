@@ -23,8 +23,7 @@ func TestComparePlans(t *testing.T) {
 	t.Run("days", comparePlansBillingDays)
 }
 
-// monthlyRequests is a policy that 0.6.0 can also load. It has no per-minute limit, because waiting for Redis would hide
-// the differences.
+// monthlyRequests is a policy without a per-minute limit, because waiting for Redis would hide the differences.
 const monthlyRequests = "default: {requests_per_month: 1000000000000}\nroutes: {/: {auth: required}}"
 
 func (b countingBench) startWithPolicy(path, policy string) server {

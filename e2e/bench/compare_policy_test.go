@@ -11,7 +11,7 @@ import (
 )
 
 // TestComparePolicies prints the CPU time needed to load a policy with 50,000 projects. One version puts them on three
-// plans. The other spells out each project's limits, so that the -against binary can load it too.
+// plans. The other spells out each project's limits. The -against binary loads the first.
 func TestComparePolicies(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
@@ -33,7 +33,7 @@ func TestComparePolicies(t *testing.T) {
 		{harness.Binary(), harness.WriteFile(t, "limits.yaml", string(writtenOut))},
 	}
 	if *against != "" {
-		names, loads = append(names, "other gateway"), append(loads, load{*against, loads[1].file})
+		names, loads = append(names, "other gateway"), append(loads, load{*against, loads[0].file})
 	}
 	printRow("", names...)
 	printRow("CPU time to load 50,000 projects", inRounds("%.0f ms", func() (times []float64) {

@@ -21,7 +21,7 @@ func TestCompareRoutes(t *testing.T) {
 	t.Run("browser", compareRoutesBrowser)
 }
 
-// plainRoutes is a policy that 0.8.0 can read too.
+// plainRoutes is a policy without patterns, per-IP limits or CORS.
 const plainRoutes = "routes:\n  /: {auth: optional}\n  /api: {auth: required}\n"
 
 // Scripts for wrk.

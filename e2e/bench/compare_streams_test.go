@@ -233,7 +233,6 @@ func newStreamRelay(t *testing.T) *streamRelay {
 func startStreamGateway(t *testing.T, path string, given harness.Settings) *streamRelay {
 	r := newStreamRelay(t)
 	given["GATEWAY_UPSTREAM"] = "http://" + r.api.Addr().String()
-	given["GATEWAY_UPSTREAM_MAX_WEBSOCKETS"] = "2048" // 0.13.0 has a lower default
 	given["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", streamsPolicy)
 	given["GATEWAY_AUDIT_LOG"] = os.DevNull
 
