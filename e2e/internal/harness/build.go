@@ -51,11 +51,11 @@ func PreviousBinary(t testing.TB) string {
 }
 
 var previousBinary = sync.OnceValues(func() (string, error) {
-	releases, err := testkit.Releases(RepoPath("CHANGELOG.md"))
+	previous, err := testkit.PreviousRelease(RepoPath("CHANGELOG.md"))
 	if err != nil {
 		return "", err
 	}
-	return BinaryAt(releases[0].Commit)
+	return BinaryAt(previous.Commit)
 })
 
 // BinaryAt returns the path of a release build of the given commit, and builds it if necessary.
