@@ -54,7 +54,7 @@ func (w *watchedGateway) setPolicy(text string) {
 		w.t.Fatalf("%v in:\n%s", err, text)
 	}
 	w.policy.Store(p)
-	w.routes.Store(routing.New(configs.Settings{ProxyAuth: configs.ProxyAuthRequired}, p))
+	w.routes.Store(routing.New(configs.Settings{ProxyPreflight: policy.PreflightForward}, p))
 }
 
 // restart discards the gateway's in-memory state and starts it again with the given secret.

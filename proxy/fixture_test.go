@@ -66,6 +66,7 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 	settings := configs.Settings{
 		Upstream: configs.UpstreamURL{Scheme: scheme, Host: host}, UpstreamTimeout: testTimeout, UpstreamMaxConns: 512, UpstreamMaxUploads: 512, UpstreamMaxWebSockets: 512,
 		UpstreamIdleTimeout: testTimeout, ProxyAuth: configs.ProxyAuthOptional, ProxyHost: configs.ProxyHostPass,
+		ProxyPreflight: policy.PreflightForward,
 	}
 	for _, option := range options {
 		option(&settings)

@@ -22,7 +22,7 @@ func tableOf(t testing.TB, proxyAuth, routes string) *Table {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return New(configs.Settings{ProxyAuth: proxyAuth, Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}, parsed)
+	return New(configs.Settings{ProxyAuth: proxyAuth, ProxyPreflight: "forward", Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}, parsed)
 }
 
 func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
@@ -328,18 +328,36 @@ func TestTable_RefusesSpellingsOfADeniedPath(t *testing.T) {
 
 func TestTable_DefaultForPreflights(t *testing.T) {
 	parsed, err := policy.Parse("p", []byte(`routes: {/a: {auth: required}, /b: {auth: required, preflight: forward},
-  /c: {auth: service_role}, /d: {auth: {roles: [service_role, anon]}}}`))
+  /c: {auth: service_role}, /d: {auth: {roles: [service_role, anon]}}, GET /a/*: {auth: off}}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for setting, want := range map[string]string{"forward": "forward forward refuse forward ", "refuse": "refuse forward refuse refuse "} {
+	for setting, want := range map[string]string{
+		"forward": "forward forward refuse forward forward ",
+		"refuse":  "refuse forward refuse refuse forward ",
+		"":        "refuse forward refuse refuse forward ",
+	} {
 		got := ""
 		for _, r := range New(configs.Settings{ProxyPreflight: setting}, parsed).Routes()[1:] {
 			got += r.Preflight + " "
 		}
 		if got != want {
-			t.Errorf("default %s: got preflight settings %q, want %q", setting, got, want)
+			t.Errorf("default %q: got preflight settings %q, want %q", setting, got, want)
 		}
+	}
+}
+
+func TestTable_RequiresACredentialWithZeroSettings(t *testing.T) {
+	r := New(configs.Settings{}, nil).Routes()[0]
+	if r.Auth != configs.ProxyAuthRequired || r.AdmitsUnauthenticated() {
+		t.Errorf("the default route has auth %q and admits %s, want required, without anon keys", r.Auth, r.Admits())
+	}
+}
+
+func TestTable_RefusesSpellingsThatTakeAnAnonKeyToARequiredRoute(t *testing.T) {
+	table := tableOf(t, "required", "/: {auth: {roles: [anon]}}, GET /orders/*: {auth: required}")
+	if r, err := table.Find("/ORDERS/1"); err == nil {
+		t.Errorf("Find(/ORDERS/1) returned %s, which admits %s; want an error", r.Name(), r.Admits())
 	}
 }
 

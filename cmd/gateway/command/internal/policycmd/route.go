@@ -146,7 +146,7 @@ func explainRoute(table io.Writer, route *routing.Route, defaultUpstream string)
 		row("preflight", route.Preflight, own)
 	case route.Base.Given.Preflight != "":
 		row("preflight", route.Preflight, base)
-	case route.AdmitsBrowsers():
+	case route.AdmitsBrowsers() && route.NeedsCredential():
 		row("preflight", route.Preflight, "GATEWAY_PROXY_PREFLIGHT")
 	default:
 		row("preflight", route.Preflight, "the default for its auth")
