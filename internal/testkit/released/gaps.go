@@ -1,7 +1,9 @@
 package released
 
 import (
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -47,8 +49,38 @@ func (r records) checkGaps(t *testing.T, stored lists.Storage) {
 		defer meter.Close(t.Context())
 
 		result, err := meter.Read(t.Context(), usage.Query{})
-		if err != nil || !slices.Equal(result.Caveats, r.Gaps.Lacks) {
-			t.Errorf("this month's usage lacks %q, %v; want %q", result.Caveats, err, r.Gaps.Lacks)
+		must(t, err)
+		if got, want := gapFacts(t, result.Caveats), gapFacts(t, r.Gaps.Lacks); !slices.Equal(got, want) {
+			t.Errorf("gaps in this month's usage: got %q, want %q", got, want)
 		}
 	})
+}
+
+// gapCauses recognizes the causes of the recorded gaps. Each pattern must match both the current warning and the
+// recorded ones, so add an alternative if you reword a warning. A group captures the gateway's name.
+var gapCauses = map[string]*regexp.Regexp{
+	"start of counting":  regexp.MustCompile(`Counting began`),
+	"unfinished copy":    regexp.MustCompile(`copy .*hasn't finished`),
+	"counted separately": regexp.MustCompile(`two stores`),
+	"silent gateway":     regexp.MustCompile(`Gateway (\S+) .*can't reach the store`),
+}
+
+var gapTime = regexp.MustCompile(`\d{4}-\d\d-\d\d \d\d:\d\d:\d\d`)
+
+// gapFacts reduces each warning to its cause, gateway and times, so that the rest of its wording can change.
+func gapFacts(t *testing.T, warnings []string) (facts []string) {
+	t.Helper()
+	for _, warning := range warnings {
+		fact := ""
+		for cause, pattern := range gapCauses {
+			if match := pattern.FindStringSubmatch(warning); match != nil {
+				fact = strings.Join(slices.Concat([]string{cause}, match[1:], gapTime.FindAllString(warning, -1)), ", ")
+			}
+		}
+		if fact == "" {
+			t.Fatalf("usage warning %q: got no match in gapCauses, want one", warning)
+		}
+		facts = append(facts, fact)
+	}
+	return facts
 }
