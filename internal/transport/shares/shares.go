@@ -20,8 +20,12 @@ func New[Client comparable](limit int) Shares[Client] {
 }
 
 // Allows reports whether the client may have another slot.
-func (s *Shares[Client]) Allows(client Client) bool {
-	return isWithinShare(s.Clients[client], s.Limit-s.Used)
+func (s *Shares[Client]) Allows(client Client) bool { return s.AllowsAll(client, 1) }
+
+// AllowsAll reports whether the client may have n more slots.
+func (s *Shares[Client]) AllowsAll(client Client, n int) bool {
+	beforeLast := n - 1
+	return isWithinShare(s.Clients[client]+beforeLast, s.Limit-s.Used-beforeLast)
 }
 
 // isWithinShare reports whether a client may take another slot, given how many it has and how many are free.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/storage/disk"
 )
 
 // eventsInMemory is the number of events to buffer before spilling pages to a file.
@@ -33,12 +34,9 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 	}
 
 	if p.file == nil {
-		if p.file, err = os.CreateTemp("", "gateway-audit-"); err != nil {
+		if p.file, err = disk.TempFile(os.TempDir()); err != nil {
 			return fmt.Errorf("a result this large needs a temporary file: %w; set TMPDIR to a directory with free space", err)
 		}
-		// Unlink the file immediately, because SIGPIPE could kill the process before it cleans up. This fails on
-		// Windows, which can't remove an open file, so the close method tries again.
-		_ = os.Remove(p.file.Name())
 	}
 
 	var lines []byte
@@ -89,6 +87,5 @@ func (p *eventPages) printExtent(to eventPrinter, extent fileExtent) error {
 func (p *eventPages) close() {
 	if p.file != nil {
 		_ = p.file.Close() // everything has been read
-		_ = os.Remove(p.file.Name())
 	}
 }

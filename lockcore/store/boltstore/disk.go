@@ -1,0 +1,15 @@
+package boltstore
+
+import (
+	"github.com/project-locks/gateway/internal/audit/history"
+	"github.com/project-locks/gateway/internal/storage/disk"
+)
+
+// freeDisk returns the number of free bytes on the file system that contains path.
+func freeDisk(path string) int64 {
+	free, err := disk.Free(path)
+	if err != nil || free == disk.Unknown {
+		return history.Unlimited
+	}
+	return free
+}
