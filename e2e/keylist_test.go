@@ -102,21 +102,3 @@ func TestTables_ShowProjectNameInsteadOfID(t *testing.T) {
 		}
 	}
 }
-
-func TestKeyList_WarnsOfAReleaseThatRecordsNoKeys(t *testing.T) {
-	t.Parallel()
-	server := harness.StartRedis(t)
-	client := server.Client(t)
-	row := fmt.Sprintf(`{"name":"old-1","version":"215a077","reported_at":%q}`, time.Now().Format(time.RFC3339))
-	client.HSet(t.Context(), "{audit}{lists}:gateways", "all/old", row)
-
-	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": server.URL()})
-	if got := fixture.KeyList(t, g); !strings.Contains(got, "warning: Some gateways are too old") {
-		t.Errorf("key list while a 215a077 gateway is running: want a warning, got: %s", got)
-	}
-
-	client.HDel(t.Context(), "{audit}{lists}:gateways", "all/old")
-	if got := fixture.KeyList(t, g); strings.Contains(got, "warning") {
-		t.Errorf("key list after the old gateway stopped: want no warning, got: %s", got)
-	}
-}

@@ -20,9 +20,8 @@ type recoveredStore struct {
 func (s recoveredStore) Recoveries() store.Recoveries { return s.recoveries }
 
 func TestFleet_ReportChangesWithRecoveriesAndConflicts(t *testing.T) {
-	// Like a custom store written for 0.14.0, this one doesn't set LastConflict.
 	at := time.Now()
-	recoveries := store.Recoveries{Count: 2, Conflicts: 1, Last: store.Recovery{At: at, Conflicts: 1}}
+	recoveries := store.Recoveries{Count: 2, Conflicts: 1, LastConflict: at, Last: store.Recovery{At: at, Conflicts: 1}}
 	open := func(o store.Options) (store.Store, error) {
 		s, err := boltstore.At(filepath.Join(t.TempDir(), "locks.db"))(o)
 		return recoveredStore{s, recoveries}, err

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// separator joins a problem's title and details. A title must not contain it, or the two couldn't be split again.
+// separator joins a problem's title and details.
 const separator = ": "
 
 // Problem describes one thing that is wrong. Use the methods of [Kind] to create one. /gateways lists these in its

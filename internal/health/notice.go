@@ -10,8 +10,7 @@ const (
 	Info     Severity = "info" // routine, like a customer reaching its quota
 )
 
-// Notice tells an operator about one problem across all affected gateways. /notices returns a list of them. A 0.7.0
-// gateway sets the Text field but not Cause, Also, Meanwhile or Advice.
+// Notice tells an operator about one problem across all affected gateways. /notices returns a list of them.
 //
 // The field comments are published in docs/reference/problems.md.
 type Notice struct {

@@ -2,12 +2,9 @@ package status
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/internal/audit/history"
-	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
@@ -15,7 +12,7 @@ func TestNotices_ListWhichGatewaysDiffer(t *testing.T) {
 	differing := func(name, digest string, ago time.Duration) fleet.Gateway {
 		return fleet.Gateway{Name: name, RevocationsDigest: digest, RevocationsDifferSince: new(time.Now().Add(-ago))}
 	}
-	a := fleet.Gateway{Name: "a", RevocationsDigest: "new", KeysDigest: "k1", PolicyLoaded: time.Date(2026, 7, 1, 9, 30, 0, 0, time.UTC)}
+	a := fleet.Gateway{Name: "a", RevocationsDigest: "new", PolicyLoaded: time.Date(2026, 7, 1, 9, 30, 0, 0, time.UTC)}
 	silent := differing("gone", "older", time.Hour)
 	silent.Silent = true
 
@@ -32,38 +29,19 @@ func TestNotices_ListWhichGatewaysDiffer(t *testing.T) {
 			[]fleet.Gateway{differing("b", "old", time.Second), differing("c", "new", 3*time.Minute)}, []string{"critical revocations_differ"},
 		},
 		"revocations agree despite a stale report": {[]fleet.Gateway{a, differing("b", "new", time.Hour)}, nil},
-		"0.15.0": {[]fleet.Gateway{a, {Name: "b"}}, nil},
 		"silent gateway": {
 			[]fleet.Gateway{a, differing("b", "old", time.Second), silent}, []string{"warning gateway_silent", "warning revocations_differ|!gone"},
 		},
 
 		"signing keys": {
-			[]fleet.Gateway{a, {Name: "b", KeysDigest: "k2"}, {Name: "c", KeysDigest: "k1"}},
+			[]fleet.Gateway{{Name: "a", KeysDigest: "k1"}, {Name: "b", KeysDigest: "k2"}, {Name: "c", KeysDigest: "k1"}},
 			[]string{"warning signing_keys_differ|k1 at a, c; k2 at b"},
 		},
 		"policies differ among many gateways": {
-			append(slices.Repeat([]fleet.Gateway{{Name: "b", PolicyVersion: "v1"}}, 12), a),
+			append(slices.Repeat([]fleet.Gateway{{Name: "b", PolicyVersion: "v1"}}, 12), fleet.Gateway{Name: "a"}),
 			[]string{"warning policies_differ|v1 at b, b|and 2 more; no policy file at a"},
-		},
-
-		"upgrade from 0.14.0": {[]fleet.Gateway{{Version: "0.14.0"}, {Version: "0.16.0"}}, []string{"warning versions_differ|Finish|!0.12.0"}},
-		"upgrade from 0.12.0": {
-			[]fleet.Gateway{{Version: "0.12.0-dev.gd85769e"}, {Version: "0.16.0"}}, []string{"warning versions_differ|Finish|concurrent_requests"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) { scenario{gateways: c.gateways}.want(t, c.want...) })
 	}
-}
-
-func TestNotices_RecognizeUncountedCallersWarningFromOlderReleases(t *testing.T) {
-	const text0140 = "limits per caller don't apply to new callers, because a project has too many, or the store that counts them " +
-		"is short of space; the service log names the projects. Give the store more memory, or limit the whole project too"
-	text0150 := strings.Replace(text0140, "names", "lists", 1)
-
-	scenario{
-		gateways: []fleet.Gateway{
-			{Name: "a", Warnings: []string{text0140}}, {Name: "b", Warnings: []string{text0150}}, {Name: "c", Warnings: []string{health.CallersUncounted}},
-		},
-		usageSize: history.UsageSize{Bytes: 40 << 20, Limit: 100 << 20},
-	}.want(t, "warning setting_warning|Usage takes|!(at ")
 }

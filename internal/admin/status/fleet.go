@@ -62,11 +62,8 @@ func (f Fleet) reported() (found []finding) {
 		for _, instance := range g.Instances {
 			problems = append(problems, problemOf(instance))
 		}
-		for _, issuer := range g.Issuers { // a 0.5.0 gateway doesn't include failing issuers in g.Problems
-			problems = append(problems, issuer.Problem())
-		}
 		for _, warning := range g.SettingWarnings() {
-			problems = append(problems, health.SettingWarning.About(health.CurrentWording(warning), ""))
+			problems = append(problems, health.SettingWarning.About(warning, ""))
 		}
 		found = append(found, findingsAt(g.Name, problems)...)
 	}

@@ -13,11 +13,9 @@ func (f *Fleet) RevocationsDiffer(ctx context.Context) (bool, error) {
 }
 
 // revocationsDiffer reports whether any other gateway's revocations digest differs from ours. It ignores silent
-// gateways. It also ignores gateways running 0.15.0 or older, which report no digest.
+// gateways.
 func revocationsDiffer(own string, others []Gateway) bool {
-	return slices.ContainsFunc(others, func(g Gateway) bool {
-		return !g.Silent && g.RevocationsDigest != "" && g.RevocationsDigest != own
-	})
+	return slices.ContainsFunc(others, func(g Gateway) bool { return !g.Silent && g.RevocationsDigest != own })
 }
 
 // recordDifference records when this gateway first saw that another gateway's revocations differ from its own. It

@@ -26,7 +26,9 @@ func TestFleet_RecordsWhenRevocationsBeganToDiffer(t *testing.T) {
 		linkOfB := &link{Storage: shared}
 		start("a", linkOfA, func() string { return *digestOfA.Load() })
 		start("b", linkOfB, func() string { return "old" })
-		reader := start("without a digest", shared, func() string { return "" })
+		readOnly := &link{Storage: shared} // so that the others don't see the reader
+		readOnly.unwritable.Store(true)
+		reader := start("reader", readOnly, func() string { return "old" })
 
 		wantDifferSince := func(after string, wait time.Duration, want time.Time) {
 			t.Helper()

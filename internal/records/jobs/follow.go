@@ -17,12 +17,10 @@ const (
 // A missing result doesn't always mean a dead worker: the worker may have released the lock without reporting a result.
 // The job's row doesn't record such a release, and once the expiry time has passed, a released lock looks like an
 // expired one. The follower therefore reads the lease shortly before it's due to expire. If the lease is already gone,
-// it must have been released. This works regardless of which gateway or version handled the release. If the lease was
+// it must have been released. This works regardless of which gateway handled the release. If the lease was
 // renewed, the new expiry is saved in the row for gateways that learn of the run later.
 //
 // If the next run starts before the follower finishes waiting for a result, [record.withStart] records the failure.
-//
-// The follower keeps its own copy of the runStart because older gateways drop that field when they rewrite the row.
 type follower struct {
 	runStart
 	checkAt   time.Time // when to read the lease next, on the local clock; zero means immediately
@@ -34,13 +32,11 @@ func (f follower) isDue(now time.Time) bool { return f.isOpen() && !now.Before(f
 
 // withRow returns f updated from the job's row.
 func (f follower) withRow(r record) follower {
-	r.Start = f.with(r.Start)
-	latest := r.reconciled().Start
-	if !latest.StartedAt.Equal(f.StartedAt) {
-		return follower{runStart: latest}
+	if !r.Start.StartedAt.Equal(f.StartedAt) {
+		return follower{runStart: r.Start}
 	}
 
-	f.runStart = latest
+	f.runStart = r.Start
 	return f
 }
 

@@ -2,7 +2,6 @@ package jobs
 
 import (
 	"encoding/json"
-	"maps"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -80,14 +79,14 @@ func (w *worker) result(reason string) middleware.JobNews {
 	return news
 }
 
-// rewriteAsOlderGateway sets the given fields in the job's row and drops the "start" field, as an older release would.
-func (w *worker) rewriteAsOlderGateway(fields map[string]any) {
+// storeSuccess adds a success to the job's stored row and drops the "start" field, as 0.4.0 stored it.
+func (w *worker) storeSuccess(success *Run) {
 	w.t.Helper()
 	_, err := lists.Merge(w.t.Context(), w.Storage, listName, PerProject, keysOf([]id{{project, "report"}}), func(_ lists.Key, old []byte) []byte {
 		var row map[string]any
 		_ = json.Unmarshal(old, &row)
 		delete(row, "start")
-		maps.Copy(row, fields)
+		row["last_success"] = success
 		value, _ := json.Marshal(row)
 		return value
 	})
@@ -143,16 +142,6 @@ func TestWatcher_JobFailsIfItsWorkerDies(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 		next := startWith(t, w.Storage, w.locks)
 		time.Sleep(resultWait + 2*tick)
-		next.wantMetric(Failed, 1)
-	})
-
-	withWorker(t, "after an older gateway has dropped the start", func(t *testing.T, w *worker) {
-		w.work(time.Minute)
-		w.rewriteAsOlderGateway(nil)
-		w.work(time.Minute)
-		w.Close(t.Context())
-		next := startWith(t, w.Storage, w.locks)
-		time.Sleep(untilFailed)
 		next.wantMetric(Failed, 1)
 	})
 
@@ -220,10 +209,10 @@ func TestWatcher_LiveWorkerIsNeverPresumedDead(t *testing.T) {
 			w.locks.free("report")
 			startWith(w.t, w.Storage, w.locks)
 		},
-		"a success at an older gateway": func(w *worker) {
+		"a success in a row without a start": func(w *worker) {
 			w.work(time.Minute)
 			w.locks.setDown(true) // so that the job's row is the only evidence of the success
-			w.rewriteAsOlderGateway(map[string]any{"last_success": recordOf(w.result("")).LastSuccess})
+			w.storeSuccess(recordOf(w.result("")).LastSuccess)
 			time.Sleep(time.Minute)
 			w.locks.setDown(false)
 		},
@@ -299,10 +288,10 @@ func TestWatcher_LateResultReplacesAPresumedFailure(t *testing.T) {
 		})
 	}
 
-	withWorker(t, "a success at an older gateway", func(_ *testing.T, w *worker) {
+	withWorker(t, "a success that is stored next to the failure", func(_ *testing.T, w *worker) {
 		success := recordOf(w.result("")).LastSuccess
 		time.Sleep(untilFailed + tick)
-		w.rewriteAsOlderGateway(map[string]any{"last_success": success})
+		w.storeSuccess(success)
 		w.wantJob(OK, "")
 	})
 }

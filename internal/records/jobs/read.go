@@ -72,9 +72,7 @@ func (w *Watcher) updateView(ctx context.Context, found map[id]record, asked tim
 	for job, r := range found {
 		s := status{record: w.withUnsent(job, r), suspended: w.Suspended(job.project)}
 		f := w.view.followers[job].withRow(s.record)
-		if !f.StartedAt.IsZero() {
-			w.view.followers[job] = f
-		}
+		w.view.followers[job] = f
 		if s.isWatched() && (needsLock(s, asked) || f.isDue(asked)) {
 			s.running = w.view.jobs[job].Running
 			uncertain = append(uncertain, job)

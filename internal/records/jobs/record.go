@@ -9,10 +9,9 @@ import (
 
 // record is the stored form of a row. It also represents a "part": an update that has yet to be merged into a job's row.
 //
-// Older gateways drop the failure reason, the Start field and PeriodSeconds when they rewrite a row. A [follower]
-// restores the Start field, and the period is recovered from the job's success mark. If the mark has expired, the
-// deadline is measured from the end of the last successful run rather than its start. That can make the deadline late,
-// but never early.
+// A stored row may lack Start and PeriodSeconds. The period is then recovered from the job's success mark. If the mark
+// has expired, the deadline is measured from the end of the last successful run rather than its start. That can make
+// the deadline late, but never early.
 type record struct {
 	FirstAttempt   time.Time `json:"first_attempt"`
 	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in an update that doesn't ask for the job to be watched
@@ -59,7 +58,7 @@ func parse(value []byte) (r record) {
 	if json.Unmarshal(value, &r) != nil {
 		return record{}
 	}
-	return r.reconciled() // an older gateway may have added a result without reconciling the row
+	return r.reconciled() // a stored row may have a result next to the presumed failure of the same run
 }
 
 func (r record) encode() []byte {
@@ -146,7 +145,7 @@ func (s status) row(job id, now time.Time) Row {
 		row.OverdueAt = s.latestDeadline()
 	}
 	row.Overdue = !s.suspended && !now.Before(row.OverdueAt)
-	row.SetState()
+	row.setState()
 	return row
 }
 

@@ -33,7 +33,7 @@ var followingEvents = []struct {
 	name  string
 	apply func(*following)
 }{
-	{"a gateway of 0.15.0", (*following).serveWithOldGateway},
+	{"a gateway that bypasses the log", (*following).serveWithoutLog},
 	{"an overflowing log", func(f *following) { f.harmLog(f.server.Overflow) }},
 	{"a damaged log", func(f *following) { f.harmLog(f.server.Damage) }},
 	{"a return to a snapshot", (*following).returnToSnapshot},
@@ -143,7 +143,7 @@ func (f *following) checkLogSuffices() {
 // compare checks the followers' balances against a fresh scan. It gets the balances from NearLimits, which doesn't
 // trigger a store read. Every quota is 1, so any usage at all is near its limit and shows up in the result.
 func (f *following) compare(when string, followers []*gateway) {
-	fresh := f.startOld()
+	fresh := f.startWithoutLog()
 	defer fresh.stop()
 
 	want := fresh.NearLimits()
@@ -161,9 +161,9 @@ func without(all, others []usage.QuotaUse) []usage.QuotaUse {
 	return slices.DeleteFunc(slices.Clone(all), func(u usage.QuotaUse) bool { return slices.Contains(others, u) })
 }
 
-func (f *following) startOld() *gateway {
+func (f *following) startWithoutLog() *gateway {
 	l := f.link()
-	l.isOld = true
+	l.skipsLog = true
 	return f.startWith(l)
 }
 

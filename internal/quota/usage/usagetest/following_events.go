@@ -48,13 +48,13 @@ func (f *following) serve(length time.Duration) {
 	}
 }
 
-func (f *following) serveWithOldGateway() {
-	old := f.startOld()
-	f.gateways = append(f.gateways, old)
+func (f *following) serveWithoutLog() {
+	unlogged := f.startWithoutLog()
+	f.gateways = append(f.gateways, unlogged)
 	f.serve(f.upTo(20 * time.Second))
 
 	f.gateways = f.gateways[:len(f.gateways)-1]
-	old.stop()
+	unlogged.stop()
 	if f.oneIn(2) {
 		f.store(f.link(), time.Now())
 	}
@@ -78,7 +78,7 @@ func (f *following) returnToSnapshot() {
 		f.settle()
 	}
 	writer := f.link()
-	writer.isOld = f.oneIn(2)
+	writer.skipsLog = f.oneIn(2)
 	write := func() {
 		for range 3 {
 			f.store(writer, time.Now())

@@ -53,15 +53,15 @@ type link struct {
 	writes  atomic.Int64
 	reads   atomic.Int64 // number of Read calls, which excludes change log reads
 
-	latency time.Duration // one-way delay
-	isOld   bool          // true to mimic 0.15.0, which neither writes nor reads the change log
+	latency  time.Duration // one-way delay
+	skipsLog bool          // true to neither write nor read the change log, like a store copy
 }
 
 func (l *link) location() usage.Location { return usage.Location{Usage: l, Lists: l} }
 
-// storage returns the link as a usage.Storage. The result is also a usage.ChangeLog if the server is one, unless isOld is set.
+// storage returns the link as a usage.Storage. The result is also a usage.ChangeLog if the server is one, unless skipsLog is set.
 func (l *link) storage() usage.Storage {
-	if log, ok := l.to.Usage.(usage.ChangeLog); ok && !l.isOld {
+	if log, ok := l.to.Usage.(usage.ChangeLog); ok && !l.skipsLog {
 		return linkWithLog{l, log}
 	}
 	return l
@@ -97,7 +97,7 @@ func write[T any](l *link, do func(context.Context) (T, error)) (T, error) {
 }
 
 func (l *link) Add(_ context.Context, b usage.Batch) (int64, error) {
-	b.IsLogged = b.IsLogged && !l.isOld
+	b.IsLogged = b.IsLogged && !l.skipsLog
 	return write(l, func(ctx context.Context) (int64, error) { return l.to.Usage.Add(ctx, b) })
 }
 
