@@ -5,23 +5,20 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/requestid"
 )
 
-// Old gateways (0.11.0 and earlier) record the load balancer's request ID without indexing it, so a search for that ID
-// has to scan their events. Old and new gateways write to the same segments.
-//
-// To limit the scan, new gateways store a cutoff in the "unindexed" note: the latest time that an old gateway may have
-// written. A search normally scans only segments that began by the cutoff. However, an old gateway goes unnoticed if it
-// runs while no new gateway is writing. A search therefore also scans the latest events if the index has no match.
-const (
-	unindexedNote = "unindexed"
-	indexesIDs    = ":ids" // heartbeat name suffix of gateways that index all IDs
-)
+// Events stored by 0.11.0 and earlier have the load balancer's request ID, but the index doesn't, so a search for an ID
+// has to scan them. To limit the scan, the first gateway that indexes all IDs stores the time in the "unindexed" note. A
+// search scans only the segments that began by then.
+const unindexedNote = "unindexed"
+
+// indexesIDs ends the name of each heartbeat, and is written only for 0.27.0. Without it, a 0.27.0 gateway moves the
+// "unindexed" note forward, so searches scan more. Delete it after 0.28.0.
+const indexesIDs = ":ids"
 
 // findByID implements Find for a query with an ID.
 func (h *History) findByID(ctx context.Context, q audit.Query, segments []Segment) (audit.Page, error) {
@@ -41,20 +38,13 @@ func (h *History) findByID(ctx context.Context, q audit.Query, segments []Segmen
 	}
 
 	until := unindexedUntil(notes)
-	forwarded := slices.DeleteFunc(segments, func(s Segment) bool { return s.class() != audit.Forwarded })
-	unindexed := slices.DeleteFunc(slices.Clone(forwarded), func(s Segment) bool { return s.First > until })
-	isMiss := len(indexed.Entries) == 0
-
-	scanned := unindexed
-	if isMiss {
-		scanned = forwarded
-	}
-	scan := newSearch(h.storage, q, scanned)
+	unindexed := slices.DeleteFunc(segments, func(s Segment) bool { return s.class() != audit.Forwarded || s.First > until })
+	scan := newSearch(h.storage, q, unindexed)
 	scan.texts = append(scan.texts, []byte(`proxy_request_id"`))
 	page, err := scan.run(ctx, q)
 
-	// Offer more pages to scan only if the index found nothing and there are events from older gateways.
-	if err != nil || (isMiss && len(unindexed) > 0) {
+	// Offer more pages to scan only if the index found nothing.
+	if err != nil || len(indexed.Entries) == 0 {
 		return page, err
 	}
 	return q.Select(slices.Concat(index.found, scan.found)), nil
@@ -75,20 +65,13 @@ func mayHaveID(line []byte, ids []string) bool {
 // unindexedUntil returns the time up to which load balancer IDs may be missing from the index, in Unix microseconds.
 func unindexedUntil(notes map[string]string) int64 {
 	until, err := strconv.ParseInt(notes[unindexedNote], 10, 64)
-	if err != nil { // only older gateways have written so far
-		until = time.Now().UnixMicro()
-	}
-
-	for name, text := range notes {
-		if strings.HasPrefix(name, heartbeatPrefix) && !strings.HasSuffix(name, indexesIDs) {
-			until = max(until, parseHeartbeat(name, text).due.UnixMicro())
-		}
+	if err != nil { // without the note, any event may be unindexed
+		return time.Now().UnixMicro()
 	}
 	return until
 }
 
-// noteUnindexed saves the result of unindexedUntil in a note. The result can't be recomputed later, because it comes
-// from old gateways' heartbeats, which are removed when those gateways stop.
+// noteUnindexed stores the "unindexed" note if it's missing or corrupt.
 func (h *History) noteUnindexed(ctx context.Context, notes map[string]string) {
 	if until := strconv.FormatInt(unindexedUntil(notes), 10); until != notes[unindexedNote] {
 		_ = h.storage.SetNote(ctx, unindexedNote, until) // best effort; the next write tries again

@@ -29,7 +29,7 @@ const (
 // size at the time of writing is appended to make the bbolt key unique. All numbers are 8 bytes long.
 var segmentKey = []byte("segment")
 
-// notesBucket stores the notes under keys that start with notePrefix. Older gateways see it as an empty, expired segment.
+// notesBucket stores the notes under keys that start with notePrefix. An existing file may have other keys in it.
 var notesBucket = []byte("notes")
 
 const notePrefix = "note:"
@@ -215,13 +215,9 @@ func (f *historyFile) SetNote(_ context.Context, name, text string) error {
 
 		key := []byte(notePrefix + name)
 		if text == "" {
-			err = b.Delete(key)
-		} else {
-			err = b.Put(key, []byte(text))
+			return b.Delete(key)
 		}
-
-		// Older gateways read every bucket as a segment, so this one needs a segmentKey too.
-		return errors.Join(err, b.Put(segmentKey, encodeInts(0, 0, 0)))
+		return b.Put(key, []byte(text))
 	})
 }
 

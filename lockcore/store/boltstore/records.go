@@ -19,7 +19,7 @@ import (
 //	leases  project (16 bytes) + key     → owner (16), fencing token (8), expiry (8), acquired at (8), holder length (1), holder
 //	fences  project (16 bytes)           → last fencing token (8)
 //	quotas  project (16) + counter (1)   → start of the minute (8), count (8), reserve count (8)
-//	lines   project (16) + name          → expiry (8), waitline record; older gateways ignore this bucket
+//	lines   project (16) + name          → expiry (8), waitline record
 //	clock   "last"                       → time of the last write (8), in microseconds
 //	meta    "format"                     → format version (8)
 //

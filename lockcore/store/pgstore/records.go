@@ -170,8 +170,8 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 }
 
 // updateLease stores a lock's state after a command, including whether a request is waiting for the lock. If one is,
-// the lock's release is announced even if its wait queue is empty. The waiter may be on an older gateway, which doesn't
-// use the queues.
+// the lock's release is announced even if its wait queue is empty. The waiter may have no place in the queue, because the
+// queue was full or a wrapper around the store hides it.
 func (r *records) updateLease(lock store.LockID, after lockcore.Lease, command lockcore.Command, result lockcore.Result) {
 	before := r.leases.get(lock)
 	stillAwaited := before.awaited && before.FencingToken == after.FencingToken

@@ -18,15 +18,15 @@ func TestDistance_AdviceNamesTheSettingsThatAreTooLow(t *testing.T) {
 		roundTrip, timeout time.Duration
 		want               string
 	}{
-		"a cluster in the next region":    {cluster, 40 * ms, 2 * time.Second, ""},
-		"nearby, with a tiny timeout":     {single, 2 * ms, 10 * ms, ""},
-		"on another continent":            {single, 160 * ms, 2 * time.Second, ""},
-		"a cluster on another continent":  {cluster, 160 * ms, 2 * time.Second, fmt.Sprintf(both, 4, 5)},
-		"further away":                    {single, 300 * ms, 2 * time.Second, fmt.Sprintf(both, 6, 7)},
-		"with the advised timeout":        {single, 300 * ms, 6 * time.Second, ""},
-		"with the timeout 0.13.0 advised": {single, 300 * ms, 4 * time.Second, ""},
-		"with a long pause":               {Config{Recovery: 7 * time.Second}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 6s"},
-		"without recovery":                {Config{Recovery: NoRecovery}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 3s"},
+		"a cluster in the next region":   {cluster, 40 * ms, 2 * time.Second, ""},
+		"nearby, with a tiny timeout":    {single, 2 * ms, 10 * ms, ""},
+		"on another continent":           {single, 160 * ms, 2 * time.Second, ""},
+		"a cluster on another continent": {cluster, 160 * ms, 2 * time.Second, fmt.Sprintf(both, 4, 5)},
+		"further away":                   {single, 300 * ms, 2 * time.Second, fmt.Sprintf(both, 6, 7)},
+		"with the advised timeout":       {single, 300 * ms, 6 * time.Second, ""},
+		"with a timeout of four seconds": {single, 300 * ms, 4 * time.Second, ""},
+		"with a long pause":              {Config{Recovery: 7 * time.Second}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 6s"},
+		"without recovery":               {Config{Recovery: NoRecovery}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 3s"},
 	} {
 		if _, got, _ := strings.Cut(adviseOnDistance(c.config, c.roundTrip, c.timeout), ": set "); got != c.want {
 			t.Errorf("%s: the advice is to set %q, want %q", name, got, c.want)

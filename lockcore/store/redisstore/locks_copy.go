@@ -26,7 +26,7 @@ var (
 )
 
 // Export implements store.Copier. It scans all keys for leases and fencing counters. It can't rely on the per-project
-// sorted sets, because they omit leases that older gateways wrote (format 1).
+// sorted sets, because they omit leases in format 1.
 func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 	all := store.NewSnapshot()
 	if only, ok := s.client.(*redis.Client); ok && s.redirects(ctx, only) {

@@ -101,7 +101,7 @@ func testCallerAndRoute(t *testing.T, g *gateways) {
 	expect("second request", true, 2, 2, 2)
 
 	g.count(ratelimit.Charge{Caller: someRoute, CallerLimit: route.Max})
-	expect("after 0.11.0 has counted the route's last request", false, 2, 2, 3)
+	expect("after the route's last request was counted as a caller's", false, 2, 2, 3)
 
 	g.setNow(midnight.Add(ratelimit.Length))
 	expect("the next minute", true, 1, 3, 1)

@@ -8,7 +8,7 @@
 //
 // A release doesn't grant the lock to the next waiter directly, because a waiter that had died would hold it for the
 // full TTL. Instead, the release creates a reservation: a zero-length lease that blocks the lock only for the
-// one-second grace period. Reads, plain acquires and older gateways see it as an ordinary lease. The waiter's gateway
+// one-second grace period. Reads and plain acquires see it as an ordinary lease. The waiter's gateway
 // is notified, checks that its client is still connected, and retries the acquire.
 //
 // # Places

@@ -208,7 +208,7 @@ func (w *simulation) restart() {
 		w.past = w.past[:kept]
 	}
 	intact := map[int64]int64{}
-	if w.random.IntN(3) > 0 { // otherwise, act like an older gateway, which keeps no lineage
+	if w.random.IntN(3) > 0 { // otherwise, the lineage is missing
 		maps.Copy(intact, w.epoch.Intact)
 	}
 	if w.epoch.ID != 0 {

@@ -5,9 +5,9 @@
 -- those lines holds a project's monthly requests and credits, its daily requests and credits, and its ID.
 --
 -- An unbroken chain of IDs proves that a reader has seen every write:
---  - Some writes bypass this log, such as those from a 0.15.0 gateway or a store copy. They still increase the entry
---    count in the day's summary. If that count has changed since the last record, the next record gets 0 as its
---    previous ID, which breaks the chain.
+--  - Some writes bypass this log, such as those of a store copy. They still increase the entry count in the day's
+--    summary. If that count has changed since the last record, the next record gets 0 as its previous ID, which
+--    breaks the chain.
 --  - IDs are microsecond timestamps rather than a counter, so if Redis rolls back to an earlier state, a new record
 --    never reuses the ID of a lost one.
 
