@@ -7,9 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -81,8 +79,6 @@ func (search RemoteSearch) Run(ctx context.Context, found func([]*audit.Entry, S
 			return s, err
 		}
 
-		// Filter here too, because the earliest releases silently ignore unknown filters. Later releases refuse them.
-		entries = slices.DeleteFunc(entries, func(e *audit.Entry) bool { return !query.Matches(e) })
 		s = readSummary(header, s.Events+len(entries))
 		if err := found(entries, s); err != nil {
 			return s, err
@@ -92,24 +88,11 @@ func (search RemoteSearch) Run(ctx context.Context, found func([]*audit.Entry, S
 			return s, fmt.Errorf("attempts at other gateways may be missing: %s", s.Incomplete)
 		}
 		if !s.More || s.Events >= search.Limit {
-			if lacksLockForm(query, header) {
-				s.Omitted = strings.TrimSpace(s.Omitted + " " + onlyOneLockForm)
-			}
-			s.Omitted = addOnce(s.Omitted, OmittedByMasking(query)) // 0.17.0 masks names but doesn't add this note itself
 			return s, nil
 		}
 
 		parameters.Set("cursor", header.Get(headerCursor))
 	}
-}
-
-const onlyOneLockForm = "This gateway is too old to search for both the real and the masked name of the lock, so events may be missing; " +
-	"ask an upgraded one."
-
-// lacksLockForm reports whether the gateway searched for only one form of the lock's name. A name that contains a
-// credential has two forms, real and masked. Gateways running 0.16.0 or earlier don't search for both.
-func lacksLockForm(q audit.Query, response http.Header) bool {
-	return hasTwoLockForms(q) && response.Get(headerLockForms) == ""
 }
 
 func readSummary(header http.Header, events int) SearchSummary {

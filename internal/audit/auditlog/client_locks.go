@@ -18,16 +18,9 @@ type LockEvents struct {
 
 // Find is an ownership.Source. Unlike a RemoteSearch, it reads only one page.
 func (l LockEvents) Find(ctx context.Context, q audit.Query) (page audit.Page, isComplete bool, err error) {
-	parameters := lockParameters(q)
 	target := l.Admin.JoinPath("audit")
-	target.RawQuery = parameters.Encode()
+	target.RawQuery = lockParameters(q).Encode()
 	entries, header, err := getPage(ctx, target)
-
-	if err != nil && strings.Contains(err.Error(), "class") { // 0.15.0 and earlier refuse the lock event classes
-		parameters.Del("class")
-		target.RawQuery = parameters.Encode()
-		entries, header, err = getPage(ctx, target)
-	}
 	if err != nil {
 		return page, false, err
 	}
@@ -35,7 +28,7 @@ func (l LockEvents) Find(ctx context.Context, q audit.Query) (page audit.Page, i
 	page = q.Select(entries)
 	page.Next, err = parseCursor(header.Get(headerCursor))
 	isShared := !strings.HasSuffix(header.Get(headerCoverage), onlyMemory)
-	return page, isShared && header.Get(headerIncomplete) == "" && !lacksLockForm(q, header), err
+	return page, isShared && header.Get(headerIncomplete) == "", err
 }
 
 func lockParameters(q audit.Query) url.Values {

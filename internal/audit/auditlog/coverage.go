@@ -119,13 +119,10 @@ var classNames = []struct {
 	{audit.Unchanged, "other lock requests"}, {audit.Forwarded, "forwarded requests"},
 }
 
-// onlyMemory must not be reworded. Reports match on it to detect an unshared history, including in responses from 0.9.0.
+// onlyMemory ends the coverage text of an unshared history. Reports look for it in a gateway's response.
 const onlyMemory = "It's only this gateway's memory, so other gateways may know more."
 
 const inMemory = "The history is only in this gateway's memory; to search all gateways, set GATEWAY_AUDIT_HISTORY=store."
-
-// noLosses is the sentence that 0.16.0 and earlier append to the coverage text when they know of no losses.
-const noLosses = "No gateway has reported dropped events."
 
 // ExpiredFor returns the time before which events matching q have aged out. It returns the zero time if the query
 // starts later or the history never held events that old.

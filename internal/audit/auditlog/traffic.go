@@ -53,7 +53,7 @@ func defaultStart(until time.Time, tried report.Limit) time.Time {
 // FetchTraffic fetches the events needed for a report and calls found with each page, newest first. The pages include
 // events that don't match filters, so the report must filter them itself. filters must include "since" and "until".
 func FetchTraffic(ctx context.Context, admin *url.URL, filters url.Values, found func([]*audit.Entry, SearchSummary)) (report.Source, error) {
-	search := RemoteSearch{Admin: admin, Filters: url.Values{}, Limit: math.MaxInt}
+	search := RemoteSearch{Admin: admin, Filters: url.Values{"class": {string(audit.Forwarded)}}, Limit: math.MaxInt}
 	for _, name := range []string{"project", "status", "since", "until"} { // see report.WithoutDetails
 		if filters.Has(name) {
 			search.Filters.Set(name, filters.Get(name))
@@ -67,11 +67,10 @@ func FetchTraffic(ctx context.Context, admin *url.URL, filters url.Values, found
 	// Find out the gateway's GATEWAY_AUDIT_FORWARDED setting with a separate request. The main search may be limited to
 	// errors, and then its response wouldn't say that successes aren't recorded.
 	source := report.Source{End: query.Until}
-	if source.Omits, err = fetchForwardedSetting(ctx, &search); err != nil {
+	if source.Omits, err = fetchForwardedSetting(ctx, admin); err != nil {
 		return source, err
 	}
 	source.OmitsAll = source.Omits == omitsForwarded
-	source.LacksEndEvents = !search.Filters.Has("class")
 
 	var incomplete string
 	summary, err := search.Run(ctx, func(page []*audit.Entry, soFar SearchSummary) error {
@@ -80,32 +79,13 @@ func FetchTraffic(ctx context.Context, admin *url.URL, filters url.Values, found
 		return nil
 	})
 	source.Losses = trafficLosses(incomplete, summary.Expired, !strings.Contains(summary.Coverage, onlyMemory))
-	if isOf090 := source.LacksEndEvents && !search.Filters.Has("operation"); isOf090 && summary.Short && len(source.Losses) == 0 { // 0.9.0 doesn't report expiry
-		source.Losses = []string{"If there were earlier events, they're only in the log files. " + summary.Coverage}
-	}
 	return source, err
 }
 
-// trafficSelectors lists the filters that select a report's events, with fallbacks for progressively older gateways:
-// 0.12.0 doesn't support "class", and 0.9.0 doesn't support "operation".
-var trafficSelectors = []url.Values{{"class": {string(audit.Forwarded)}}, {"operation": {audit.Forward}}, {}}
-
-// fetchForwardedSetting returns the gateway's note about which forwarded requests it doesn't record. It also adds
-// the first of trafficSelectors that the gateway supports to search.
-func fetchForwardedSetting(ctx context.Context, search *RemoteSearch) (omits string, err error) {
-	ignore := func([]*audit.Entry, SearchSummary) error { return nil }
-
-	var summary SearchSummary
-	for _, selector := range trafficSelectors {
-		probe := RemoteSearch{Admin: search.Admin, Filters: url.Values{"since": {"1s"}}, Limit: 1}
-		maps.Copy(probe.Filters, selector)
-
-		summary, err = probe.Run(ctx, ignore)
-		if isUnknown := err != nil && strings.Contains(err.Error(), `" is not a parameter`); !isUnknown {
-			maps.Copy(search.Filters, selector)
-			break
-		}
-	}
+// fetchForwardedSetting returns the gateway's note about which forwarded requests it doesn't record.
+func fetchForwardedSetting(ctx context.Context, admin *url.URL) (omits string, err error) {
+	probe := RemoteSearch{Admin: admin, Filters: url.Values{"class": {string(audit.Forwarded)}, "since": {"1s"}}, Limit: 1}
+	summary, err := probe.Run(ctx, func([]*audit.Entry, SearchSummary) error { return nil })
 	return settingIn(summary.Omitted), err
 }
 

@@ -12,7 +12,7 @@ func TestConstants_MatchValuesInStoredEvents(t *testing.T) {
 		{OnlyInTheLog, "; the audit log has each of them"},
 	} {
 		if mark.got != mark.released {
-			t.Errorf("a constant is now %#v, but stored events and older gateways use %#v: change it back", mark.got, mark.released)
+			t.Errorf("a constant is now %#v, but stored events use %#v: change it back", mark.got, mark.released)
 		}
 	}
 }

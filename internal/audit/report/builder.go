@@ -174,10 +174,6 @@ func (b *Builder) Report(source Source) *Report {
 			r.total.merge(row)
 		}
 	}
-
-	if source.LacksEndEvents && r.total.streams != nil { // these streams must have been recorded by a newer gateway
-		r.Caveats = append(r.Caveats, "This gateway is older than 0.13.0, so only interrupted streams are included. Ask a newer gateway.")
-	}
 	return r
 }
 

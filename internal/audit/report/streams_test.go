@@ -126,7 +126,6 @@ func TestStreams_WarnAboutMissingData(t *testing.T) {
 	cut := ended("/chat", eventcode.ByPolicy, 9)
 	for want, r := range map[string]*Report{
 		"filtered fields: 40 streams": build(Spec{Filter: audit.Query{PathPrefix: "/chat"}}, Source{}, cut, endedFlood(40)),
-		"older than 0.13.0":           build(Spec{}, Source{LacksEndEvents: true}, cut),
 		"Only recorded streams":       build(Spec{}, Source{Omits: "Successes aren't recorded."}, cut),
 	} {
 		if said := fmt.Sprint(r.Caveats, r.Table(OrderRequests, 1).Streams.Note); !strings.Contains(said, want) {

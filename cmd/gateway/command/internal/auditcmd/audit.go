@@ -33,9 +33,6 @@ func searchAudit(ctx context.Context, env cli.Env, args []string) (err error) {
 	pages := &eventPages{}
 	defer pages.close()
 	summary, err := fetchEvents(ctx, env, f.search, pages.add)
-	if f.isGatewayOld = f.search.Filters.Has("id") && lacksIDFilter(err); f.isGatewayOld {
-		summary, err = findAtOldGateway(ctx, env, f.search, pages)
-	}
 
 	// Print the pages received so far, even if the search failed partway through.
 	printer, notes := f.output(ctx, env, func() adminclient.ProjectNames { return adminclient.FetchNames(ctx, env, f.admin) })

@@ -2,15 +2,12 @@ package auditcmd
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/audit/requestid"
@@ -82,51 +79,6 @@ func (f auditFlags) searchedIDs() string {
 		return "The search covers only X-Volcano-Request-Id. For an X-Request-Id or a trace id, use --id."
 	case filters.Has("proxy_request_id"):
 		return "The search covers only a load balancer's X-Request-Id on forwarded requests. For any other id, use --id."
-	case f.isGatewayOld:
-		return "The search covers only X-Volcano-Request-Id and a load balancer's X-Request-Id."
 	}
 	return auditlog.SearchedIDs
-}
-
-// lacksIDFilter reports whether err means that the gateway doesn't support the "id" filter (0.11.0 and earlier).
-func lacksIDFilter(err error) bool {
-	refusal := fmt.Sprint(err)
-	hasIgnoredIt := strings.Contains(refusal, "it needs request_id") // the oldest versions ignore unknown parameters
-	return hasIgnoredIt || strings.Contains(refusal, `"id" is not a parameter`)
-}
-
-// findAtOldGateway emulates the "id" filter with the two ID filters that 0.11.0 supports. It tries the second filter
-// even if the first one matches, because the same ID may identify requests from two different projects.
-func findAtOldGateway(ctx context.Context, env cli.Env, search auditlog.RemoteSearch, pages *eventPages) (summary auditlog.SearchSummary, err error) {
-	fmt.Fprintln(env.Stderr, "warning: This gateway is older than 0.12.0, so it finds only its own request ids and a load balancer's.",
-		"For other ids, query a newer gateway or use --file.")
-
-	id := search.Filters.Get("id")
-	var found []*audit.Entry
-	hasMore := false
-
-	// This function returns the summary from the last query. Query request_id last, because its summary also covers lock requests.
-	for _, filter := range []struct{ name, value string }{{"proxy_request_id", requestid.Cut(id)}, {"request_id", requestid.Canonical(id)}} {
-		old := search
-		old.Filters = maps.Clone(search.Filters)
-		old.Filters.Del("id")
-		old.Filters.Set(filter.name, cmp.Or(search.Filters.Get(filter.name), filter.value))
-		if old.Check() != nil { // request IDs must be UUIDs
-			continue
-		}
-
-		summary, err = fetchEvents(ctx, env, old, func(page []*audit.Entry) error {
-			found = append(found, page...)
-			return nil
-		})
-		if err != nil && !lacksIDFilter(err) {
-			break
-		}
-		hasMore = hasMore || summary.More
-	}
-
-	page := audit.Query{ID: id, Limit: search.Limit}.Select(found)
-	summary.Events = len(page.Entries)
-	summary.More = hasMore || !page.Next.IsZero()
-	return summary, cmp.Or(err, pages.add(page.Entries))
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 )
 
@@ -95,21 +94,6 @@ func TestAuditCommand_SuggestsSearchingLogFilesInStrictMode(t *testing.T) {
 	for _, id := range []string{"import-8", "import-7"} { // the second ID has a match, but it may be another customer's request
 		s.Succeeds(auditCommandFor(t, search)+id, "that succeed are in the audit log", "history begins at", "--file")
 	}
-}
-
-func TestAuditCommand_FallsBackIfGatewayLacksIDFilter(t *testing.T) {
-	search := ticketSearch()
-	command := auditCommandFor(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if _, err := adminapi.ParseQuery(r.URL.RawQuery, "limit", "project", "request_id", "proxy_request_id"); err != nil {
-			adminapi.RefuseQuery(w, err)
-			return
-		}
-		search.ServeHTTP(w, r)
-	}))
-
-	s := clitest.Terminal{T: t, App: app}
-	s.Succeeds(command+ticketID, "/victim", "/copycat", "older than 0.12.0")
-	s.Succeeds(command+"import-7", auditlog.NoProof, "covers only", "older than 0.12.0")
 }
 
 func TestAuditCommand_ShowsRequestsInterruptedByACrash(t *testing.T) {

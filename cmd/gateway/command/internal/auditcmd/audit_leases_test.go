@@ -1,8 +1,6 @@
 package auditcmd
 
 import (
-	"errors"
-	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -12,7 +10,6 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/credential/mask"
@@ -37,17 +34,10 @@ func forcedRelease(names ...string) ([]audit.Event, *auditlog.Archive) {
 
 func TestAuditCommand_SaysHowALeaseEnded(t *testing.T) {
 	events, archive := forcedRelease("build", "build", "build")
-	withoutClasses := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { // like 0.15.0
-		if r.URL.Query().Has("class") {
-			adminapi.RefuseQuery(w, errors.New("class must be forwarded; for other events, filter by operation"))
-			return
-		}
-		archive.ServeHTTP(w, r)
-	})
 	withPassword := strings.Replace(auditCommandFor(t, archive), "//", "//admin:sesame@", 1)
 
 	s := clitest.Terminal{T: t, App: app}
-	for _, command := range []string{withPassword, auditCommandFor(t, withoutClasses), "audit" + fileFlagFor(t, events...)} {
+	for _, command := range []string{withPassword, "audit" + fileFlagFor(t, events...)} {
 		// None of these sources includes other gateways' events, so the command warns that some may be missing.
 		out := s.Succeeds(command+ticketID, "force-released at 02:01:00 by the key night?shift", "may be missing")
 		if strings.Contains(out, "sesame") {
@@ -79,7 +69,4 @@ func TestAuditCommand_FindsMaskedAndUnmaskedLockNames(t *testing.T) {
 			t.Errorf("%s prints the key:\n%s", command, out)
 		}
 	}
-
-	oldGateway := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { adminapi.Respond(w, http.StatusOK, []any{}) }) // like 0.16.0
-	s.Succeeds(auditCommandFor(t, oldGateway)+"--project "+cli.ExampleProject+" --lock "+name, "too old to search for both")
 }

@@ -80,9 +80,6 @@ func TestAuditCommand_ExplainsALockPrefixThatEndsInsideAKey(t *testing.T) {
 		s.WantCounts(0, command+search+"sync:sk-lockgw_Ab*", map[string]int{note: 1, "No events found": 1})
 		s.WantCounts(0, command+search+"sync:{key_*", map[string]int{note: 0, name: 2})
 	}
-
-	withoutNote := auditCommandFor(t, historyWith("[]", nil)) // like 0.17.0
-	s.WantCounts(0, withoutNote+search+"sync:sk-*", map[string]int{note: 1})
 }
 
 func TestAuditCommand_ShortensNoResultsMessageOnATerminal(t *testing.T) {

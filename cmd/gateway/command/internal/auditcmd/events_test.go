@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/adminclient"
 )
 
-// releasedColumns is the CSV header that 0.7.0 printed.
-const releasedColumns = "request_id,summary,requests,dropped_events,time,project_id,key_id,credential_kind,old_secret,user_id,issuer," +
+// firstColumns is the start of the CSV header. New columns come last, because scripts may read them by position.
+const firstColumns = "request_id,summary,requests,dropped_events,time,project_id,key_id,credential_kind,old_secret,user_id,issuer," +
 	"operation,lock_key,owner,holder,acquired_at,requested_by,ttl_seconds,job_result,job_seconds,method,path,route,upstream," +
 	"proxy_request_id,credits,status,code,reason,outcome,fencing_token,expires_at,taken_over,quota_used,quota_limit,duration_ms," +
 	"client,gateway"
@@ -29,8 +29,8 @@ func TestEventCSV_KeepsItsColumnsInPlace(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if got := strings.Join(rows[0], ","); !strings.HasPrefix(got+",", releasedColumns+",") {
-		t.Errorf("released columns have moved; add new ones last:\n got %s\nwant %s", got, releasedColumns)
+	if got := strings.Join(rows[0], ","); !strings.HasPrefix(got+",", firstColumns+",") {
+		t.Errorf("released columns have moved; add new ones last:\n got %s\nwant %s", got, firstColumns)
 	}
 	if row := rows[1]; row[25] != "5" || row[26] != "200" || row[37] != "gw-1" {
 		t.Errorf("credits, status and gateway aren't in their columns: %q", row)

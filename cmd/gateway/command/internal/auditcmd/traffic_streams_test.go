@@ -31,9 +31,6 @@ func TestTrafficCommand_SummarizesStreams(t *testing.T) {
 			"GET /search 1 0 0 1 2.0 s 9.0 s 9.0 s 100% 500 B")
 	s.check(t, "traffic ADMIN --csv", true, "slowest_request_id,streams,", slowRequest+",1,0,1,0,2000,9000,9000,9000,500,0,"+slowRequest)
 	s.check(t, "traffic ADMIN --json", true, `"streams":0,"ended_by_client":0,`, `"bytes_sent":null,`, `"stream_total_ms":9000,`)
-
-	s.knownParams = []string{"operation"} // like 0.12.0
-	s.check(t, "traffic ADMIN --path /search --csv", true, "GET /search,,1,", slowRequest+",0,0,0,0,")
 }
 
 func TestAuditCommand_DescribesTheEndOfAStream(t *testing.T) {

@@ -28,11 +28,10 @@ const slowRequest = "bdd21d72-1277-4343-be32-284ad670928f"
 
 // trafficFixture is an admin listener and a log file that hold the same few events.
 type trafficFixture struct {
-	search      auditlog.Search
-	knownParams []string // if non-nil, simulates an older gateway that accepts only 0.9.0's query parameters plus these
-	fleet       []fleet.Gateway
-	admin       string
-	file        string
+	search auditlog.Search
+	fleet  []fleet.Gateway
+	admin  string
+	file   string
 }
 
 func newTrafficFixture(t *testing.T) *trafficFixture {
@@ -73,14 +72,11 @@ func newTrafficFixture(t *testing.T) *trafficFixture {
 }
 
 func (s *trafficFixture) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	_, err := adminapi.ParseQuery(r.URL.RawQuery, append(s.knownParams, "limit", "cursor", "project", "status", "since", "until")...)
-	switch {
-	case r.URL.Path == "/policy/names":
+	switch r.URL.Path {
+	case "/policy/names":
 		adminapi.Respond(w, http.StatusOK, adminclient.ProjectNames{historytest.Project: "billing"})
-	case r.URL.Path == "/gateways":
+	case "/gateways":
 		adminapi.Respond(w, http.StatusOK, s.fleet)
-	case s.knownParams != nil && err != nil:
-		adminapi.RefuseQuery(w, err)
 	default:
 		s.search.ServeHTTP(w, r)
 	}
@@ -128,9 +124,6 @@ func TestTrafficCommand_PrintsTheSameFromHistoryAndFiles(t *testing.T) {
 		s.check(t, "traffic ADMIN "+flags, true, texts...)
 		s.check(t, "traffic FILE ADMIN "+flags, true, append(texts, "Skipped lines that aren't audit events: 1")...)
 	}
-
-	s.knownParams = []string{}
-	s.check(t, "traffic ADMIN --upstream api:3000", true, "3 requests from")
 }
 
 func TestTrafficCommand_SaysWhatIsNotRecorded(t *testing.T) {

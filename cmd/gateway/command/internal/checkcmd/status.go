@@ -72,7 +72,7 @@ func showStatus(ctx context.Context, env cli.Env, args []string) error {
 func printSummary(ctx context.Context, env cli.Env, response statusResponse) error {
 	var lines strings.Builder
 
-	// On error, just omit the recent failures. Gateways up to 0.10.0 don't have this endpoint.
+	// On error, just omit the recent failures.
 	var recent struct{ Text string }
 	_, err := adminclient.Fetch(ctx, env, response.admin, failuresRoute, nil, &recent)
 	hasFailures := err == nil && recent.Text != ""
@@ -128,7 +128,7 @@ func fetchNotices(ctx context.Context, env cli.Env, addresses []string, password
 func printNotices(out io.Writer, notices []health.Notice) error {
 	var lines strings.Builder
 	for _, n := range notices {
-		fmt.Fprintf(&lines, "%-8s  %s\n", spelling.Printable(string(n.Severity)), spelling.Printable(health.OneLine(n.Title))) // 0.6.0 gateways send multiline titles
+		fmt.Fprintf(&lines, "%-8s  %s\n", spelling.Printable(string(n.Severity)), spelling.Printable(n.Title))
 		for _, part := range partsOf(n) {
 			if part.text != "" {
 				fmt.Fprintf(&lines, "%-8s  %s%s\n", "", part.label, spelling.Printable(health.OneLine(part.text)))
@@ -144,8 +144,7 @@ func printNotices(out io.Writer, notices []health.Notice) error {
 type noticePart struct{ label, text string }
 
 func partsOf(n health.Notice) []noticePart {
-	// Omit the labels if the notice has only free text. That applies to notices about limits and to all notices from
-	// 0.7.0 gateways.
+	// Omit the labels if the notice has only free text, like a notice about limits.
 	if n.Meanwhile == "" && n.Advice == "" {
 		return []noticePart{{"", n.Text}}
 	}

@@ -66,12 +66,6 @@ func fetchJobs(ctx context.Context, env cli.Env, admin *adminclient.Flags, query
 		return nil, err
 	}
 	env.Warn(header.Values(jobs.HeaderIncomplete))
-
-	for i := range rows {
-		if rows[i].State == "" { // older gateways don't send the state
-			rows[i].SetState()
-		}
-	}
 	return rows, nil
 }
 
