@@ -228,7 +228,7 @@ func TestQueue_PollAfterALongWaitDoesNotCountAgainstQuota(t *testing.T) {
 	}
 }
 
-// An older gateway announces a release only if a poll has flagged the lease with lockcore.First.
+// A request without a place in the queue hears of a release only if a poll has flagged the lease with lockcore.First.
 func TestQueue_OldestWaiterFlagsTheLeaseOnceItHasATicket(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		<-w.acquire(uuid.New(), "")

@@ -34,7 +34,7 @@ func (p *Policy) explainLimits(planName string, own Limits) []Explanation {
 
 	standard := builtIn
 	standard.HolderReserve = defaultReserve(cmp.Or(own.LocksPerMinute, plan.LocksPerMinute, p.defaults.LocksPerMinute))
-	standard.BillingDay = 1 // show the default as 1; Policy.Project leaves it 0 so that Limits comparisons written for 0.6.0 still work
+	standard.BillingDay = 1 // Policy.Project leaves an unset billing day at 0, which means the same
 
 	all := override(standard.explain(limitdef.SourceBuiltIn), p.defaults.explain("default"))
 	all = override(all, plan.explain(limitdef.SourcePlan(planName)))

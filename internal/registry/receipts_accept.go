@@ -8,8 +8,7 @@ import (
 )
 
 // acceptProject is a placeholder project that records which lost changes an operator has accepted. Each acceptance is
-// stored as the revocation of a signed key, because 0.6.0 can read that format. The key id identifies the lost change's
-// receipt.
+// stored as the revocation of a signed key, whose id identifies the lost change's receipt.
 var acceptProject = uuid.Max
 
 const acceptPrefix = "lost-change-"

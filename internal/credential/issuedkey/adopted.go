@@ -16,8 +16,7 @@ const (
 )
 
 // AdoptedMark identifies an adopted key in the registry. It's stored in the field that normally holds the key's last
-// four characters. There is no dedicated field for this, because a 0.7.0 gateway drops unknown fields when it rewrites
-// a key.
+// four characters.
 const AdoptedMark = "****"
 
 // Form is a credential's format, which determines how the credential is verified.
