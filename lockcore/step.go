@@ -67,6 +67,9 @@ type Command struct {
 	// After and Limit select a page for List: up to Limit locks whose keys start with Key and are greater than After.
 	After string
 	Limit int
+	// Remote is set on an Acquire that came from another machine or through a proxy. The Step function ignores it, but a
+	// store may refuse such an acquire; see store.Refusal.
+	Remote bool
 
 	// The fields below are for stores that keep wait queues; see store.LineKeeper. The Step function ignores them.
 
