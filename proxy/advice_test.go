@@ -9,7 +9,6 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
-	"github.com/project-locks/gateway/proxy"
 )
 
 // wantAdvice checks that the policy in text produces an error or warning that contains want.
@@ -40,8 +39,8 @@ func TestAdvice_FollowingItKeepsTheRouteProtected(t *testing.T) {
 			"/a: {auth: off, allowed_ips: 192.0.2.1, upstream: API}", "403",
 		},
 		{
-			"/: {auth: required}, GET /a/*: {auth: required, upstream: API}", "if you add a plain route for this, give it its own auth",
-			"/: {auth: required}, /a: {auth: required, upstream: API}", "401",
+			"/: {auth: required}, GET /a/*: {auth: required, upstream: API}", "if you add a plain route for this, repeat the upstream",
+			"/: {auth: required}, /a: {upstream: API}", "401",
 		},
 	} {
 		routes := func(text string) string { return "routes: {" + strings.ReplaceAll(text, "API", `"`+api+`"`) + "}" }
@@ -72,25 +71,4 @@ func TestAdvice_EmptyTokenMessageAsksForAnyProjectCredential(t *testing.T) {
 		t.Errorf("an empty token: got %q, want advice to send a credential of the project", got)
 	}
 	g.get("/a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon})).want(t, "a public key", "api /a")
-}
-
-func TestAdvice_SuggestedRouteKeepsTheCost(t *testing.T) {
-	t.Parallel()
-	const root = "routes: {/: {auth: required, api_ignores_method_field: true}, /a: {auth: required, cost: 5, api_ignores_method_field: true}, "
-	settings := configs.Settings{ProxyAuth: configs.ProxyAuthOptional, Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}
-
-	for pattern, added := range map[string]string{
-		"GET /*: {auth: off}":          "GET /a/*: {auth: required, cost: 5}",     // the pattern exposes /a.json
-		"GET /*: {auth: service_role}": "GET /a/*: {auth: service_role, cost: 5}", // /a overrides the pattern
-	} {
-		wantAdvice(t, settings, root+pattern+"}", "doesn't inherit this one's billing fields or limits, so repeat them")
-
-		var err error
-		if settings.Policy, err = policy.Parse("test", []byte(root+pattern+", "+added+"}")); err != nil {
-			t.Fatal(err)
-		}
-		if route, _, err := proxy.Resolve(settings, "/a/b"); err != nil || route.Prefix != "GET /a/*" || route.Cost != 5 {
-			t.Errorf("after adding %s: got route %q, cost %d and error %v, want the new route with cost 5", added, route.Prefix, route.Cost, err)
-		}
-	}
 }

@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 
@@ -10,15 +11,21 @@ import (
 // scope is a route or group that has limits in a plan or in the default section.
 type scope struct {
 	name   string                 // route prefix or group name
-	byPlan map[string]scopeLimits // limits for each plan that sets any; "" is the default section
+	byPlan map[string]scopeLimits // limits for each plan that sets or inherits any; "" is the default section
+	above  *scope                 // the nearest enclosing plain route that has limits; nil for a group
+
+	hasWindows bool     // true if any plan has a window to enforce
+	counters   []string // see [Route.Counters]
 }
 
 // scopeLimits holds a scope's limits for one plan.
 type scopeLimits struct {
 	own []Window // limits set by the plan itself, sorted
 
-	// Effective limits, including those inherited from the default section.
-	perMinute int64    // a route's requests_per_minute
+	// Effective limits, including those inherited from the default section and from enclosing routes. An inherited
+	// window keeps its scope, so both routes use the same counter.
+	effective []Window // all of them, sorted
+	perMinute Window   // a route's requests_per_minute; zero if it has none
 	counted   []Window // all other limits, excluding any set to "unlimited"
 }
 
@@ -34,22 +41,49 @@ func (s *scope) all(plan string) []Window {
 	return appendMerged(nil, s.byPlan[plan].own, s.byPlan[""].own)
 }
 
-// inherit computes the effective limits for each plan. It reports whether any plan has a window to enforce.
-func (s *scope) inherit() (hasWindows bool) {
-	for plan, limits := range s.byPlan {
-		for _, w := range s.all(plan) {
-			switch {
-			case w.isRouteMinute():
-				limits.perMinute = w.Limit
-			case !w.isLifted():
-				limits.counted = append(limits.counted, w)
-				hasWindows = true
-			}
-		}
-		s.byPlan[plan] = limits
+// inherit computes the effective limits for each plan. The limits of above, which may be nil, must already be computed.
+func (s *scope) inherit(above *scope) {
+	s.above = above
+	if above == nil {
+		above = &scope{}
 	}
-	return hasWindows
+	for plan := range above.byPlan { // these plans may differ from the default section here too
+		s.byPlan[plan] = scopeLimits{own: s.byPlan[plan].own}
+	}
+
+	var restricts, replaces bool
+	for plan, limits := range s.byPlan {
+		inherited := above.on(plan).effective
+		limits.setEffective(appendMerged(nil, s.all(plan), inherited))
+		s.byPlan[plan] = limits
+
+		isReplaced := func(w Window) bool { return w.restricts() && !slices.Contains(limits.effective, w) }
+		replaces = replaces || slices.ContainsFunc(inherited, isReplaced)
+		restricts = restricts || slices.ContainsFunc(limits.effective, Window.restricts)
+		s.hasWindows = s.hasWindows || len(limits.counted) > 0
+	}
+
+	if restricts {
+		s.counters = []string{s.name}
+	}
+	if !replaces {
+		s.counters = append(s.counters, above.counters...)
+	}
 }
+
+func (l *scopeLimits) setEffective(windows []Window) {
+	l.effective = windows
+	for _, w := range windows {
+		switch {
+		case w.isRouteMinute():
+			l.perMinute = w
+		case w.restricts():
+			l.counted = append(l.counted, w)
+		}
+	}
+}
+
+func (w Window) restricts() bool { return !w.isLifted() }
 
 // isRouteMinute reports whether w is a route's requests_per_minute. This limit is parsed and inherited like a window,
 // but it's counted differently, because its counter must stay where older gateways expect to find it.
@@ -57,22 +91,88 @@ func (w Window) isRouteMinute() bool {
 	return w.AuditName() == limitdef.RoutePerMinute && !w.IsOfGroup()
 }
 
-// RequestsPerMinute returns the route's own per-minute request limit for projects on the given plan, or 0 if there is
-// none. Pass "" for a project without a plan.
-func (r *Route) RequestsPerMinute(plan string) int64 {
+// RequestsPerMinute returns the route's per-minute request limit for projects on the given plan, or 0 if there is none.
+// Pass "" for a project without a plan. from is the prefix of the route that sets the limit and owns its counter.
+func (r *Route) RequestsPerMinute(plan string) (limit int64, from string) {
 	if !r.IsLimited() {
-		return 0
+		return 0, ""
 	}
-	return r.scopes[0].on(plan).perMinute // 0 if the first scope is a group
+
+	w := r.scopes[0].on(plan).perMinute // zero if the first scope is a group
+	if w.Limit == 0 {
+		return 0, ""
+	}
+	return w.Limit, w.Scope()
 }
 
-// IsLimited reports whether any plan or the default section sets a limit on the route or one of its groups.
+// IsLimited reports whether any plan or the default section sets a limit that the route has, inherits or gets from a group.
 func (r *Route) IsLimited() bool { return len(r.scopes) > 0 }
 
-// IsLimitedAs is like IsLimited but considers only the limits set for the given name. The name is either the route's
-// prefix or the name of one of its groups.
+// IsLimitedAs is like IsLimited but considers only the limits set for the given name. The name is the prefix of the
+// route or of a plain route above it, or the name of one of its groups.
 func (r *Route) IsLimitedAs(name string) bool {
-	return slices.ContainsFunc(r.scopes, func(s *scope) bool { return s.name == name })
+	return slices.ContainsFunc(r.scopes, func(s *scope) bool { return s.find(name) != nil })
+}
+
+// LimitSources returns the prefixes of the routes whose limits r has or inherits, nearest first. It ignores groups.
+func (r *Route) LimitSources() (prefixes []string) {
+	if !r.IsLimited() || limitdef.IsGroup(r.scopes[0].name) {
+		return nil
+	}
+	for s := r.scopes[0]; s != nil; s = s.above {
+		prefixes = append(prefixes, s.name)
+	}
+	return prefixes
+}
+
+// find returns the scope with the given name among s and those above it, or nil.
+func (s *scope) find(name string) *scope {
+	for s != nil && s.name != name {
+		s = s.above
+	}
+	return s
+}
+
+func (r *Route) hasWindows() bool {
+	return slices.ContainsFunc(r.scopes, func(s *scope) bool { return s.hasWindows })
+}
+
+// Counters returns the prefixes of the routes whose limits all apply to r's requests, on every plan. It ignores groups.
+// It's exported only for the gateway's internal use, and the caller must not modify the result.
+func (r *Route) Counters() []string {
+	if !r.IsLimited() || limitdef.IsGroup(r.scopes[0].name) {
+		return nil
+	}
+	return r.scopes[0].counters
+}
+
+// TakeLimits replaces r's groups and route limits with the other route's. It's exported only for the gateway's internal use.
+func (r *Route) TakeLimits(other *Route) {
+	r.takeGroups(other)
+	r.scopes = other.scopes
+}
+
+// UnmentionedLimit returns a limit that the policy sets on other and doesn't set on r, and the plan that sets it, which
+// is empty for the default section. field is empty if there is no such limit. Inherited limits and groups don't count.
+// It's exported only for the gateway's internal use.
+func (r *Route) UnmentionedLimit(other *Route) (field, plan string) {
+	own, wanted := r.ownScope(), other.ownScope()
+	for _, plan := range slices.Sorted(maps.Keys(wanted.byPlan)) {
+		for _, w := range wanted.byPlan[plan].own {
+			if _, isSet := slices.BinarySearchFunc(own.all(plan), w, compareWindows); w.restricts() && !isSet {
+				return w.Field(), plan
+			}
+		}
+	}
+	return "", ""
+}
+
+// ownScope returns the limits that the policy sets on the route itself, which may be none.
+func (r *Route) ownScope() *scope {
+	if r.IsLimited() && r.scopes[0].name == r.Prefix {
+		return r.scopes[0]
+	}
+	return &scope{}
 }
 
 // RouteExplanation is the [Explanation] of a limit on a route or a group.
@@ -88,11 +188,7 @@ func (e RouteExplanation) Label() string { return limitdef.Label(e.Field, e.Scop
 func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
 	for _, scope := range p.orDefault().scopes {
 		for _, w := range scope.all(plan) {
-			source := "default"
-			if plan != "" && slices.Contains(scope.byPlan[plan].own, w) {
-				source = limitdef.SourcePlan(plan)
-			}
-			limits = append(limits, RouteExplanation{w.explain(source), scope.name})
+			limits = append(limits, scope.explain(w, plan))
 		}
 	}
 	return limits
@@ -107,6 +203,25 @@ func (p *Policy) ExplainRoutes(plan string) (limits []Explanation) {
 		}
 	}
 	return limits
+}
+
+// ExplainLimits returns the route and group limits that apply to the route's requests on the given plan. The Scope of an
+// inherited limit is the route that sets it.
+func (r *Route) ExplainLimits(plan string) (limits []RouteExplanation) {
+	for _, scope := range r.scopes {
+		for _, w := range scope.on(plan).effective {
+			limits = append(limits, scope.find(w.Scope()).explain(w, plan))
+		}
+	}
+	return limits
+}
+
+func (s *scope) explain(w Window, plan string) RouteExplanation {
+	source := "default"
+	if plan != "" && slices.Contains(s.byPlan[plan].own, w) {
+		source = limitdef.SourcePlan(plan)
+	}
+	return RouteExplanation{w.explain(source), s.name}
 }
 
 func (w Window) explain(source string) Explanation {

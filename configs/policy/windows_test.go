@@ -46,7 +46,7 @@ func TestWindows_AreInheritedIndividually(t *testing.T) {
 		{"{plan: plain}", "/search", standard + " route-caller-15m=5 route-day=6 group-heavy-minute=7"},
 		{"{plan: pro}", "/search", pro + " route-caller-15m=50 group-heavy-minute=7 group-heavy-caller-day=80"},
 		{"{plan: pro}", "/export", pro + " group-heavy-minute=7 group-heavy-caller-day=80"},
-		{"{plan: pro}", "/search/all", pro},
+		{"{plan: pro}", "/search/all", pro + " route-caller-15m=50 group-heavy-minute=7 group-heavy-caller-day=80"},
 		{"{plan: pro, requests_per_2h: 9, requests_per_second: 1000000000, caller_requests_per_10s: 8}", "/", "caller-10s=8 requests-hour=20 requests-2h=9"},
 	} {
 		p := parse(t, inProject(c.entry)+windowsPolicy)
@@ -66,7 +66,7 @@ func TestWindows_DoNotAffectPerMinuteRouteLimitsOrQuotas(t *testing.T) {
 	p := parse(t, windowsPolicy)
 
 	for prefix, want := range map[string]int64{"/search": 4, "/export": 0} {
-		if got := routeAt(p, prefix).RequestsPerMinute("pro"); got != want {
+		if got, _ := routeAt(p, prefix).RequestsPerMinute("pro"); got != want {
 			t.Errorf("RequestsPerMinute of %s is %d, want %d", prefix, got, want)
 		}
 	}
@@ -162,7 +162,7 @@ func TestWindows_AreLimitedInNumber(t *testing.T) {
 		spread(9, 0, 0, 1): "2: at most 8",
 		spread(0, 0, 9, 1): "3: at most 8",
 		spread(8, 5, 0, 1): "3: plans.pro: together with default, it has 13",
-		spread(8, 0, 0, 5): "1: routes./a: together with its groups and default, it has 13",
+		spread(8, 0, 0, 5): "1: routes./a: together with the routes above it, its groups and default, it has 13",
 		spread(3, 3, 3, 4): `1: and plan "pro", it has 13`,
 	})
 

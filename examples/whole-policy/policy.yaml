@@ -21,7 +21,7 @@
 # After each change, run `gateway policy check --strict FILE`. To see how a request would be handled, run
 # `gateway policy explain FILE --path 'DELETE /v1/orders/7'`.
 
-# Routes don't inherit auth or cost from a parent path, so each spells out its full rule. The most specific path wins.
+# The most specific path wins. A route inherits the restrictions of the path above it, unless it sets its own.
 routes:
   # Anything not listed below is denied. All routes inherit cors and max_body from here.
   /:

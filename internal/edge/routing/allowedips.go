@@ -1,10 +1,6 @@
 package routing
 
-import (
-	"fmt"
-
-	"github.com/project-locks/gateway/configs/policy"
-)
+import "github.com/project-locks/gateway/configs/policy"
 
 // hasOtherIPs reports whether the receiver admits any IP address that b refuses.
 func (a *access) hasOtherIPs(b *access) bool {
@@ -25,29 +21,12 @@ func (a *access) hasOtherIPs(b *access) bool {
 }
 
 // checksBeyond names the policy fields that the weaker route would have to copy from r to be equally strict. The result
-// is used in warnings.
+// is used in messages.
 func (r *Route) checksBeyond(weaker *Route) string {
 	if weaker.access.hasOtherIPs(r.access) {
 		return "auth and allowed_ips"
 	}
 	return "auth"
-}
-
-// droppedListWarning warns if r takes precedence over a pattern with allowed_ips but admits addresses outside that
-// list. If r sets allowed_ips itself, the difference is assumed to be intentional.
-func (t *Table) droppedListWarning(r *Route) *Warning {
-	if r.AllowedIPs.From == r.Prefix {
-		return nil
-	}
-
-	pattern, path := t.shadowedBy(r, func(other *Route) bool {
-		return other.AllowedIPs.From == other.Prefix && r.access.hasOtherIPs(other.access)
-	})
-	if pattern == nil {
-		return nil
-	}
-	return &Warning{r, fmt.Sprintf("takes over %s from %s, but doesn't inherit its allowed_ips, because that route has a method or a wildcard; "+
-		"add the same list, or allowed_ips: any if that is intended", displayPath(path), pattern.Name())}
 }
 
 // PreflightIPs returns the allowed_ips list for a preflight that the gateway answers itself. The list comes from the

@@ -157,7 +157,7 @@ func (t *Table) areasByHost() (groups [][]area) {
 		}
 		// A deny route usually has no upstream of its own. The paths that it protects are on the upstream of its
 		// nearest ancestor that isn't a deny route.
-		if above := t.forwardingAbove(r); above != nil {
+		if above := r.forwardingAbove(); above != nil {
 			add(r, above)
 		}
 	}
@@ -174,10 +174,10 @@ func (t *Table) areasByHost() (groups [][]area) {
 }
 
 // forwardingAbove returns r's nearest ancestor that isn't a deny route, or nil.
-func (t *Table) forwardingAbove(r *Route) *Route {
-	above := t.tree.above(r.Prefix)
+func (r *Route) forwardingAbove() *Route {
+	above := r.parent
 	for above != nil && above.Auth == policy.AuthDeny {
-		above = t.tree.above(above.Prefix)
+		above = above.parent
 	}
 	return above
 }

@@ -1,13 +1,14 @@
 package routing
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
 
-func TestFilters_WarnIfARouteShadowsAPattern(t *testing.T) {
+func TestFilters_RejectRouteThatDropsThoseOfAPattern(t *testing.T) {
 	const routes = "/: {auth: required, IGNORES}\n/t/{id}/*: {auth: required, filters: [tenant]}\n"
-	for extraRoute, warns := range map[string]bool{
+	for extraRoute, isRejected := range map[string]bool{
 		"/t/own: {auth: required}":                             true,
 		"GET /t/{id}/*: {auth: required}":                      true,
 		"/t/{id}/files/*: {auth: required, filters: [other]}":  true,
@@ -16,12 +17,9 @@ func TestFilters_WarnIfARouteShadowsAPattern(t *testing.T) {
 		"/t: {auth: required}":                                 false,
 		"/t/own: {auth: deny}":                                 false,
 	} {
-		var texts string
-		for _, w := range New(withAPI, policyOf(t, routes+extraRoute+"\n")).Warnings() {
-			texts += w.Text
-		}
-		if strings.Contains(texts, "add filters: [tenant]") != warns {
-			t.Errorf("adding %s: got warnings %q, want one about the tenant filter: %t", extraRoute, texts, warns)
+		texts := fmt.Sprint(Check(withAPI, policyOf(t, routes+extraRoute)))
+		if strings.Contains(texts, "add filters: [tenant]") != isRejected {
+			t.Errorf("adding %s: got error %q, want one about the tenant filter: %t", extraRoute, texts, isRejected)
 		}
 	}
 }

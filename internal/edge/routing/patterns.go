@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routekey"
 )
 
-// patternTree indexes a policy's patterns by path segment.
+// patternTree indexes a policy's patterns, or its plain routes, by path segment.
 type patternTree struct {
 	patterns []*Route                // patterns whose paths end at this node
 	children map[string]*patternTree // keyed by the next segment, in lower case

@@ -45,7 +45,7 @@ type modelRoute struct {
 	passes     string
 	host, base string
 	strip      bool
-	plain      bool
+	hasCost    bool
 	free       bool // billable: false
 	billed     bool // whether requests are billed
 	cost       int  // credits per request
@@ -85,7 +85,6 @@ func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes [
 	random.Shuffle(len(prefixes), func(i, j int) { prefixes[i], prefixes[j] = prefixes[j], prefixes[i] })
 	for _, prefix := range prefixes[:1+random.IntN(4)] {
 		r := modelRoute{prefix: prefix, auth: pick(random, "", pick(random, auths...), pick(random, auths...)), host: "local", strip: random.IntN(3) == 0}
-		r.passes = forms[cmp.Or(r.auth, proxyAuth)]
 		var fields []string
 		if r.auth != "" {
 			fields = append(fields, "auth: "+r.auth)
@@ -93,9 +92,9 @@ func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes [
 		if r.free = random.IntN(4) == 0; r.free {
 			fields = append(fields, "billable: false")
 		}
-		r.billed = !r.free && cmp.Or(r.auth, proxyAuth) != "off"
-		if cost := random.IntN(6); r.billed && cost < 3 {
+		if cost := random.IntN(6); !r.free && r.auth != "off" && cost < 3 {
 			r.cost = cost
+			r.hasCost = true
 			fields = append(fields, fmt.Sprint("cost: ", cost))
 		}
 		if r.strip {
@@ -108,11 +107,39 @@ func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes [
 			}
 			fields = append(fields, "upstream: 'http://"+name+r.base+"'")
 		}
-		r.plain = len(fields) == 0
 		routes = append(routes, r)
 		text += fmt.Sprintf("  %s: {%s}\n", prefix, strings.Join(fields, ", "))
 	}
-	return routes, text
+	return inherit(routes, proxyAuth), text
+}
+
+// inherit fills in the callers and the price of each route but the first, which is the default route.
+func inherit(routes []modelRoute, proxyAuth string) []modelRoute {
+	slices.SortStableFunc(routes, func(a, b modelRoute) int { return len(a.prefix) - len(b.prefix) })
+	auths := map[string]string{}
+	costs := map[string]int{}
+	for i := 1; i < len(routes); i++ {
+		r := &routes[i]
+		above := routeOf(routes[:i], r.prefix).prefix
+
+		auth := r.auth
+		if auth == "" && auths[above] != "off" && auths[above] != "optional" {
+			auth = strings.TrimSuffix(auths[above], ", preflight: forward")
+		}
+		auths[r.prefix] = auth
+		if !r.hasCost && !r.free && auth != "off" {
+			r.cost = costs[above]
+		}
+		costs[r.prefix] = r.cost
+
+		auth = cmp.Or(auth, proxyAuth)
+		r.passes = forms[auth]
+		r.billed = !r.free && auth != "off"
+		if auth == "off" || (auth == "deny" && !r.hasCost) {
+			r.cost = 0
+		}
+	}
+	return routes
 }
 
 // owners returns the routes to host whose root is the longest prefix of the upstream path.
@@ -144,7 +171,7 @@ func unexplainedLeak(routes []modelRoute, r modelRoute, path string) string {
 	exceeds := func(other modelRoute) bool {
 		return strings.ContainsFunc(r.passes, func(caller rune) bool { return !strings.ContainsRune(other.passes, caller) })
 	}
-	isExplicit := r.auth != "" || r.plain
+	isExplicit := r.auth != ""
 	others := slices.DeleteFunc(slices.Clone(routes), func(other modelRoute) bool { return other.prefix == r.prefix })
 	if above := routeOf(others, r.prefix); r.prefix != "" && exceeds(above) && !isExplicit {
 		return "it admits more than " + above.prefix + " above it"
@@ -161,7 +188,7 @@ func unexplainedLeak(routes []modelRoute, r modelRoute, path string) string {
 }
 
 // No request may reach an upstream path without the auth and billing that the path's route requires, unless the policy
-// explicitly allows it or there is a warning about the route that the request took.
+// explicitly allows it or there is an error or a warning about the route that the request took.
 func TestTable_RandomPoliciesHaveNoUnreportedBypass(t *testing.T) {
 	random, paths := rand.New(rand.NewPCG(34, 1)), pathsUpTo(4)
 	auths := slices.Sorted(maps.Keys(forms))
@@ -171,13 +198,16 @@ func TestTable_RandomPoliciesHaveNoUnreportedBypass(t *testing.T) {
 		routes, text := randomPolicy(random, proxyAuth, auths)
 		parsed, err := policy.Parse("p", []byte(text))
 		if err != nil {
-			if !strings.Contains(err.Error(), "doesn't inherit") {
+			if !strings.Contains(err.Error(), "inherits auth: deny") {
 				t.Fatalf("parsing the policy:\n%s%v", text, err)
 			}
 			continue
 		}
 		table := New(configs.Settings{ProxyAuth: proxyAuth, Upstream: configs.UpstreamURL{Scheme: "http", Host: "localhost"}}, parsed)
 		warnings := table.Warnings()
+		for _, m := range table.mistakes() {
+			warnings = append(warnings, Warning{m.route, m.text})
+		}
 		if len(warnings) == 0 {
 			sound++
 		}

@@ -25,7 +25,7 @@ func tableOf(t testing.TB, proxyAuth, routes string) *Table {
 	return New(configs.Settings{ProxyAuth: proxyAuth, ProxyPreflight: "forward", Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}, parsed)
 }
 
-func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
+func TestTable_BlocksOrReportsEachBypass(t *testing.T) {
 	const (
 		users = "{roles: [authenticated]}"
 		admin = "{roles: [service_role], permissions: [admin]}"
@@ -35,6 +35,7 @@ func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
 		proxyAuth, routes string
 		closed, open      string // space-separated paths that must be refused (closed) or routed (open)
 		warning           string // "ROUTE: part of the text", or empty if there is no warning
+		mistake           string // like warning, but for an error
 	}{
 		// Stripping.
 		{
@@ -89,7 +90,7 @@ func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
 			proxyAuth: "optional",
 			routes:    "/admin: {auth: required, strip_prefix: true}",
 			open:      "/admin/a /a",
-			warning:   "/admin: can also be reached through the default route",
+			mistake:   "/admin: can also be reached through the default route",
 		},
 		{
 			name:      "stripping closes every spelling of a protected path",
@@ -116,22 +117,21 @@ func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
 			proxyAuth: "optional",
 			routes:    "/admin: {auth: required}, /x: {auth: off, upstream: API/admin}",
 			open:      "/x",
-			warning:   "/x: the upstream's /admin/x can also be reached",
+			mistake:   "/x: the upstream's /admin/x can also be reached",
 		},
 
 		// Nesting.
 		{
-			name:      "nested route doesn't inherit auth",
+			name:      "nested route on another upstream",
 			proxyAuth: "optional",
 			routes:    "/admin: {auth: service_role}, /admin/reports: {upstream: http://b}",
 			open:      "/admin/reports",
-			warning:   "/admin/reports: isn't inherited",
 		},
 		{
-			name:      "deeply nested route doesn't inherit auth",
+			name:      "inherited auth would open the default upstream",
 			proxyAuth: "required",
-			routes:    "/admin: {auth: service_role}, /admin/a/b: {key_header: k}",
-			warning:   "/admin/a/b: isn't inherited",
+			routes:    "/a: {auth: {roles: [anon]}, upstream: http://b}, /a/b: {timeout: 5m}",
+			mistake:   "/a/b: but not its upstream",
 		},
 		{
 			name:      "nested routes that need no warning",
@@ -145,10 +145,9 @@ func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
 			routes:    "/a: {auth: off}, /a/b: {upstream: http://b}",
 		},
 		{
-			name:      "nested route doesn't inherit preflight",
+			name:      "nested route inherits preflight",
 			proxyAuth: "required",
 			routes:    "/a: {preflight: refuse}, /a/b: {key_header: k}",
-			warning:   "/a/b: forwards preflights",
 		},
 		{
 			name:      "nested route sets preflight itself",
@@ -194,7 +193,7 @@ func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
 			proxyAuth: "required",
 			routes:    "/a: {auth: " + admin + "}, /b: {auth: service_role}, /v1: {auth: " + admin + ", strip_prefix: true}",
 			open:      "/v1/a /v1/b",
-			warning:   "/v1: can also be reached",
+			mistake:   "/v1: can also be reached",
 		},
 		{
 			name:      "stripping into a denied route",
@@ -217,7 +216,7 @@ func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
 		{
 			name:      "exceptions to a denied root",
 			proxyAuth: "optional",
-			routes:    "/: {auth: deny}, /a: {auth: " + users + "}, /b: {}, /c: {auth: off, upstream: http://c, strip_prefix: true}",
+			routes:    "/: {auth: deny}, /a: {auth: " + users + "}, /b: {auth: optional}, /c: {auth: off, upstream: http://c, strip_prefix: true}",
 			open:      "/a /b /c",
 		},
 
@@ -304,6 +303,18 @@ func TestTable_BlocksOrWarnsAboutEachBypass(t *testing.T) {
 					}
 				}
 			}
+
+			mistakes := table.mistakes()
+			if prefix, text, _ := strings.Cut(c.mistake, ": "); c.mistake != "" {
+				if len(mistakes) != 1 || mistakes[0].route.Prefix != prefix || !strings.Contains(mistakes[0].text, text) {
+					t.Errorf("mistakes() = %v, want %q", mistakes, c.mistake)
+				}
+				return // a gateway refuses the policy, so it never shows the warnings
+			}
+			if len(mistakes) > 0 {
+				t.Errorf("mistakes() = %v, want none", mistakes)
+			}
+
 			warnings := table.Warnings()
 			prefix, text, _ := strings.Cut(c.warning, ": ")
 			isRight := len(warnings) == 0 && c.warning == ""

@@ -39,7 +39,6 @@ plans:
 		for _, request := range []Request{
 			{Method: "POST", Path: "/a"},
 			{Method: "GET", Path: "/a", Overrides: true},
-			{Method: "DELETE", Path: "/a.json"},
 			{Method: "DELETE", Path: "/A"},
 		} {
 			_, err := table.Match(&request)

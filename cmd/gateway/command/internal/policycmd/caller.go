@@ -67,13 +67,8 @@ func (s *sender) describe(table io.Writer) {
 	fmt.Fprintln(table)
 }
 
-// atRoute describes whether r admits the sender, citing the policy line or setting responsible.
-func (s *sender) atRoute(r *routing.Route) string {
-	decider := "GATEWAY_PROXY_AUTH"
-	if r.Given.Auth != "" {
-		decider = fmt.Sprintf("route %s on line %d", r.Prefix, r.Line)
-	}
-
+// atRoute describes whether r admits the sender. The decider is the policy line or setting that r's auth comes from.
+func (s *sender) atRoute(r *routing.Route, decider string) string {
 	switch {
 	case r.Auth == configs.ProxyAuthOff:
 		return "It is allowed without being checked because of " + decider + "."

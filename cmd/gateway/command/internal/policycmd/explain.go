@@ -77,7 +77,7 @@ func policyExplain(ctx context.Context, env cli.Env, args []string) error {
 
 	lists := newIPCheck(ip, pol, id, from)
 	if *path != "" {
-		if err := explainPath(env, out, pol, input.Clean(*path), from, lists); err != nil {
+		if err := explainPath(env, out, pol, input.Clean(*path), pol.Project(id).Plan, from, lists); err != nil {
 			return err
 		}
 	} else if ip.IsValid() {

@@ -119,6 +119,26 @@ func TestPolicy_ShowsRequiredLock(t *testing.T) {
 	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "explain", file, "--path", "PUT /jobs/a@b"), "it gets 400")
 }
 
+func TestPolicy_ShowsWhatARouteInherits(t *testing.T) {
+	file := clitest.WritePolicy(t, `routes:
+  /: {auth: required, cost: 2, cost_header: X-Cost}
+  /admin: {auth: service_role, limit_groups: heavy}
+  /admin/export: {timeout: 5m}
+default:
+  routes:
+    /: {requests_per_minute: 5}
+    heavy: {requests_per_hour: 9}`)
+
+	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file), "/admin/export line 4, auth from /admin, cost 2")
+	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "explain", file, "--path", "/admin/export"),
+		"auth service_role inherited from route /admin, line 3",
+		"cost 2 inherited from route /, line 2",
+		"cost_header X-Cost inherited from route /, line 2",
+		"limit_groups heavy inherited from route /admin, line 3",
+		"requests_per_minute 5 inherited from route /, line 2, whose counter it shares",
+		"timeout 5m route /admin/export, line 4")
+}
+
 func TestPolicy_ShowsPatterns(t *testing.T) {
 	file := clitest.WritePolicy(t, `routes:
   /: {auth: required, cost: 1, max_body: 1000KB, ip_requests_per_minute: 60}
@@ -134,10 +154,10 @@ default:
 		"public paths: GET /catalog/*")
 	for path, wants := range map[string][]string{
 		"/catalog/7":                 {"Assuming a GET request", "route GET /catalog/*", "max_body none route GET /catalog/*, line 5"},
-		"/api/a":                     {"preflight refuse route /api, line 3", "max_body 1MB inherited from route /"},
+		"/api/a":                     {"preflight refuse inherited from route /api, line 3", "max_body 1MB inherited from route /"},
 		"PUT /api/a":                 {"gets 403 because of route /api"},
 		"POST /videos/7/render":      {"cost 50 route POST /videos/{id}/render, line 6", "requests_per_minute at POST /videos/{id}/render 5"},
-		"POST /videos/7/render.json": {"gets 400", "of route POST /videos/{id}/render (line 6), which costs more"},
+		"POST /videos/7/render.json": {"Some APIs ignore the suffix", "cost 50 route POST /videos/{id}/render, line 6"},
 		"GET /catalog?_method=PUT":   {"gets 400", "of route / (line 2)"},
 	} {
 		clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "explain", file, "--path", path), wants...)

@@ -90,7 +90,7 @@ rate_limit_reset: seconds`)
 		"requests_per_minute at / 60 default", "requests_per_minute at /scrape 5 plan free", "-17, and the next begins on")
 	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file),
 		"the API gets each project's plan", "X-RateLimit-Reset is in seconds",
-		"/scrape line 4, cost 5, limited", "/export line 5, cost 0 role service_role, on plan pro")
+		"/scrape line 4, cost 5, limited", "/export line 5, cost 0, limited role service_role, on plan pro")
 }
 
 func TestPolicyExplain_SaysWhetherACredentialIsAllowed(t *testing.T) {

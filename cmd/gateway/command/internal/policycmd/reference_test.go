@@ -70,7 +70,8 @@ var policySections = []policySection{{
 }, {
 	title: "Limits of a route or group", ref: "#/definitions/plan/properties/routes/additionalProperties", namesOnly: true,
 	intro: "Under `default.routes.ROUTE` or `plans.NAME.routes.ROUTE`, where `ROUTE` can also be a group name. A plan inherits each field from\n" +
-		"`default`. A nested route, like `/orders/export` under `/orders`, doesn't inherit these limits. By default, there is no limit.\n\n" +
+		"`default`. A nested route, like `/orders/export` under `/orders`, inherits each field that neither its plan nor `default` sets for\n" +
+		"it, and shares that limit's counter. By default, there is no limit.\n\n" +
 		"These fields work like the [limits above](#limits), but count only requests to the route or group. Here, the daily request limits also\n" +
 		"count unbilled requests, and `credits_per_day` is a token bucket that refills evenly over a day.",
 	guides: []string{
@@ -104,7 +105,7 @@ var policySections = []policySection{{
 	},
 }, {
 	title: "Authorization", ref: "#/definitions/requirement",
-	intro:  "Under `routes.ROUTE.auth`. These fields aren't inherited.",
+	intro:  "Under `routes.ROUTE.auth`. Nested routes inherit these fields together, unless they set their own `auth`.",
 	guides: []string{"edge.md#authentication-and-authorization roles projects permissions", "plans.md#features-by-plan plans"},
 }, {
 	title: "CORS", ref: "#/definitions/cors",
@@ -325,7 +326,7 @@ func routeInheritance(name, meaning string) string {
 	case routeFields[name].isBaseOnly:
 		return "by patterns, which can't set it"
 	case strings.Contains(meaning, "Patterns inherit"):
-		return "by patterns"
+		return "by patterns; `refuse` by plain routes too"
 	}
 	return "no"
 }

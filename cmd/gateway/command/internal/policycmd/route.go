@@ -19,12 +19,14 @@ import (
 	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/middleware"
 )
 
-// explainPath prints what the gateway does with a request for target. The sender is nil if no credential was given.
-func explainPath(env cli.Env, table io.Writer, pol *policy.Policy, target string, from *sender, lists ipCheck) error {
+// explainPath prints what the gateway does with a request for target from a project on the given plan. The sender is
+// nil if no credential was given.
+func explainPath(env cli.Env, table io.Writer, pol *policy.Policy, target, plan string, from *sender, lists ipCheck) error {
 	header, err := parseRequest(target)
 	if err != nil {
 		return err
@@ -65,8 +67,12 @@ func explainPath(env cli.Env, table io.Writer, pol *policy.Policy, target string
 		return nil
 	}
 
+	if route.PricedAs != nil {
+		fmt.Fprintf(table, "Some APIs ignore the suffix of %q, so the stricter rules for the path without it apply too. "+
+			"If it's a separate resource, give it its own route.\n", path)
+	}
 	if route.Auth == policy.AuthDeny {
-		fmt.Fprintf(table, "Path %q is not forwarded: it gets 403 because of route %s on line %d.\n", path, route.Prefix, route.Line)
+		fmt.Fprintf(table, "Path %q is not forwarded: it gets 403 because of %s.\n", path, authDecider(routes, route))
 		return nil
 	}
 
@@ -77,12 +83,12 @@ func explainPath(env cli.Env, table io.Writer, pol *policy.Policy, target string
 	}
 
 	fmt.Fprintf(table, "Path %q is forwarded as %q\n", path, route.AppendTarget(nil, []byte(path)))
-	explainRoute(table, route, input.Clean(env.Environ["GATEWAY_UPSTREAM"]))
+	explainRoute(table, routes, route, plan, input.Clean(env.Environ["GATEWAY_UPSTREAM"]))
 	if lock != "" {
 		fmt.Fprintf(table, "The request needs the header %s: %s=FENCING_TOKEN, or it gets 428.\n", middleware.HeaderFence, lock)
 	}
 	if lists.explain(table, &route.Effective) && from != nil {
-		fmt.Fprintln(table, from.atRoute(route))
+		fmt.Fprintln(table, from.atRoute(route, authDecider(routes, route)))
 	}
 	return nil
 }
@@ -118,8 +124,17 @@ func parseRequest(text string) (*fasthttp.RequestHeader, error) {
 	return header, nil
 }
 
-// explainRoute prints the value and source of each route field. defaultUpstream is the value of GATEWAY_UPSTREAM.
-func explainRoute(table io.Writer, route *routing.Route, defaultUpstream string) {
+// authDecider names the policy line or the setting that the route's auth comes from.
+func authDecider(routes *routing.Table, route *routing.Route) string {
+	if route.AuthFrom == "" {
+		return "GATEWAY_PROXY_AUTH"
+	}
+	return fmt.Sprintf("route %s on line %d", route.AuthFrom, routes.Named(route.AuthFrom).Line)
+}
+
+// explainRoute prints the value and source of each route field, and the limits that the route inherits on the given plan.
+// defaultUpstream is the value of GATEWAY_UPSTREAM.
+func explainRoute(table io.Writer, routes *routing.Table, route *routing.Route, plan, defaultUpstream string) {
 	row := func(field, value, source string) { fmt.Fprintf(table, "  %s\t%s\t%s\n", field, value, source) }
 	rowIf := func(isSet bool, field, value, source string) {
 		if isSet {
@@ -128,24 +143,28 @@ func explainRoute(table io.Writer, route *routing.Route, defaultUpstream string)
 	}
 	own := routeSource(route.Prefix, route.Line)
 	base := routeSource(route.Base.Prefix, route.Base.Line)
+	setBy := func(prefix string) string {
+		if prefix == route.Prefix {
+			return own
+		}
+		return "inherited from " + routeSource(prefix, routes.Named(prefix).Line)
+	}
 
 	rowIf(route.IsPattern(), "route", route.Prefix, "most specific pattern")
 	rowIf(!route.IsPattern(), "route", cmp.Or(route.Prefix, "none"), "longest prefix")
 	switch {
 	case route.Requirement != nil:
-		row("auth", "see below", own)
-	case route.Given.Auth != "":
-		row("auth", route.Auth, own)
+		row("auth", "see below", setBy(route.AuthFrom))
+	case route.AuthFrom != "":
+		row("auth", route.Auth, setBy(route.AuthFrom))
 	default:
 		row("auth", route.Auth, "GATEWAY_PROXY_AUTH")
 	}
 
 	switch {
 	case !route.ChecksPreflights():
-	case route.Given.Preflight != "":
-		row("preflight", route.Preflight, own)
-	case route.Base.Given.Preflight != "":
-		row("preflight", route.Preflight, base)
+	case route.PreflightFrom != "":
+		row("preflight", route.Preflight, setBy(route.PreflightFrom))
 	case route.AdmitsBrowsers() && route.NeedsCredential():
 		row("preflight", route.Preflight, "GATEWAY_PROXY_PREFLIGHT")
 	default:
@@ -166,14 +185,24 @@ func explainRoute(table io.Writer, route *routing.Route, defaultUpstream string)
 
 	rowIf(route.Unbilled, "billable", "false", own)
 	rowIf(route.NoAlarm, "alarm", "false", own)
-	rowIf(route.HasCost, "cost", strconv.FormatInt(route.Cost, 10), own)
-	rowIf(route.CostHeader != "", "cost_header", route.CostHeader, own)
-	rowIf(route.CostField != "", "cost_field", route.CostField, own)
-	rowIf(len(route.LimitGroups) > 0, "limit_groups", strings.Join(route.LimitGroups, ", "), own)
+	if route.HasCost {
+		source := setBy(route.CostFrom)
+		row("cost", strconv.FormatInt(route.Cost, 10), source)
+		rowIf(route.CostHeader != "", "cost_header", route.CostHeader, source)
+		rowIf(route.CostField != "", "cost_field", route.CostField, source)
+	}
+	if route.GroupsFrom != "" {
+		row("limit_groups", cmp.Or(strings.Join(route.LimitGroups, ", "), "none"), setBy(route.GroupsFrom))
+	}
 
 	for _, field := range route.Inheritable() {
-		rowIf(field.Source == route.Prefix, field.Field, field.Value, own)
-		rowIf(field.Source != route.Prefix, field.Field, field.Value, "inherited from route "+field.Source)
+		row(field.Field, field.Value, setBy(field.Source))
+	}
+	for _, limit := range route.ExplainLimits(plan) { // the project's section lists the other limits under their own names
+		isInherited := limit.Scope != route.Prefix && !limitdef.IsGroup(limit.Scope)
+		if isInherited && limitdef.Amount(limit.Field, limit.Value) != limitdef.Unlimited {
+			row(limit.Field, limit.Value, setBy(limit.Scope)+", whose counter it shares")
+		}
 	}
 
 	fmt.Fprintf(table, "The route allows %s.\n", route.Admits())

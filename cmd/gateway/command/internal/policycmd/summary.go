@@ -73,6 +73,8 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 			source = "GATEWAY_PROXY_AUTH is " + r.Auth
 		} else if r.Given.Auth == "" {
 			source += ", GATEWAY_PROXY_AUTH is " + r.Auth
+		} else if r.AuthFrom != r.Prefix {
+			source += ", auth from " + r.AuthFrom
 		}
 
 		if r.Unbilled {
