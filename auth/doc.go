@@ -28,7 +28,11 @@
 //	iat          time of issue; must be a valid time, otherwise unused
 //	iss, aud     required if an issuer or audience is configured; aud may list several
 //
-// Other claims are ignored. There is no leeway for exp.
+// There is no leeway for exp. Other claims are ignored, with two exceptions:
+//
+//   - a refresh token is refused, even from an issuer. It's recognized by typ, type,
+//     token_type, tokenType or token_use, or by typ in the header;
+//   - a service-role key with scope, scopes or scp is refused unless it has permissions.
 //
 // # Strict parsing
 //

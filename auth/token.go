@@ -90,7 +90,7 @@ func (v *Verifier) readClaims(t token, keys []jwt.VerificationKey, into jwt.Clai
 type header struct {
 	Algorithm string          `json:"alg"`
 	KeyID     *string         `json:"kid"` // nil if the header has no kid
-	Type      string          `json:"typ"` // any string is accepted
+	Type      string          `json:"typ"` // any string is accepted, unless it marks a refresh token
 	Critical  json.RawMessage `json:"crit"`
 }
 
@@ -111,6 +111,9 @@ func (v *Verifier) readHeader(token string) (header, error) {
 	}
 	if h.Critical != nil {
 		return header{}, refuse("the credential's header has a 'crit' field, but JWT extensions aren't supported")
+	}
+	if refreshType.MatchString(h.Type) {
+		return header{}, refuse(refreshToken)
 	}
 	return h, nil
 }

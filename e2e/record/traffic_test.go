@@ -67,7 +67,7 @@ func (r *recording) hitLimits() {
 	claims := jwt.MapClaims{"role": "service_role", "project_id": scraper, "jti": "oauth-client", "scope": "read"}
 	scoped, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(r.g.Settings["GATEWAY_JWT_SECRET"]))
 	must(r.t, err)
-	r.send(r.g.ClientWith(r.t, scoped), page, http.StatusOK)
+	r.send(r.g.ClientWith(r.t, scoped), page, http.StatusUnauthorized)
 
 	r.useUp(r.worker(shop), harness.Get("/search"), 2)
 	r.send(r.worker(shop), harness.Get("/export"), http.StatusGatewayTimeout)

@@ -17,7 +17,7 @@ const (
 	maxLoggedScopes        = 20               // maximum keys logged per hour, since many providers give each token a new ID
 )
 
-// ignoredScopes warns about the use of keys whose scope claim is ignored. The zero value is ready to use.
+// ignoredScopes warns about the use of issuers' tokens whose scope claim is ignored. The zero value is ready to use.
 type ignoredScopes struct {
 	mu          sync.Mutex
 	lastUse     time.Time
@@ -65,6 +65,6 @@ func (s *ignoredScopes) warnings() []string {
 	if time.Since(s.lastUse) >= ignoredScopeWarningTTL {
 		return nil
 	}
-	return []string{"a key with a scope but no list of permissions was used in the last 15 minutes: " + reason.ScopeIgnored +
+	return []string{"an issuer's token with a scope but no list of permissions was used in the last 15 minutes: " + reason.ScopeIgnored +
 		". The service log has its project and id"}
 }
