@@ -2,9 +2,11 @@ package configs
 
 import (
 	"crypto/ed25519"
+	"crypto/rsa"
 	"crypto/x509"
 	"encoding/base64"
 	"log/slog"
+	"math/big"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,34 +15,37 @@ import (
 	"github.com/project-locks/gateway/internal/credential/badsecret"
 )
 
-func TestSecret_ReportsProblemForPublicKey(t *testing.T) {
+func TestSecret_RefusesPublicKey(t *testing.T) {
 	key := ed25519.NewKeyFromSeed([]byte(random[:ed25519.SeedSize]))
 	publicDER, _ := x509.MarshalPKIXPublicKey(key.Public())
 	privateDER, _ := x509.MarshalPKCS8PrivateKey(key)
 	public := base64.StdEncoding.EncodeToString(publicDER)
 	private := base64.StdEncoding.EncodeToString(privateDER)
+	rsaKey := &rsa.PublicKey{N: new(big.Int).Lsh(big.NewInt(1), 2047), E: 65537}
 
 	pem := func(kind, body string) string {
 		return "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n"
 	}
 	const jwk = `{"kty": "OKP", "crv": "Ed25519", "x": "` + random + `"}`
 
-	for text, want := range map[string]int{
-		jwk:                              1,
-		`'{"keys":[` + jwk + `]}'`:       1,
-		strconv.Quote(jwk):               1,
-		strings.ReplaceAll(jwk, `"`, ""): 1,
-		base64.StdEncoding.EncodeToString([]byte(jwk)): 1,
+	for text, isPublic := range map[string]bool{
+		jwk:                              true,
+		`'{"keys":[` + jwk + `]}'`:       true,
+		strconv.Quote(jwk):               true,
+		strings.ReplaceAll(jwk, `"`, ""): true,
+		base64.StdEncoding.EncodeToString([]byte(jwk)): true,
 
-		public: 1,
-		random + "\n" + pem("PUBLIC KEY", public):                  1,
-		pem("CERTIFICATE", random):                                 1,
-		pem("PRIVATE KEY", private) + pem("PUBLIC KEY", public):    1, // each line is read as a separate secret
-		`{"key":` + strconv.Quote(pem("PUBLIC KEY", public)) + "}": 1,
+		public: true,
+		"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI" + random + " ci":              true,
+		base64.StdEncoding.EncodeToString(x509.MarshalPKCS1PublicKey(rsaKey)): true,
+		random + "\n" + pem("PUBLIC KEY", public):                             true,
+		pem("CERTIFICATE", random):                                            true,
+		pem("PRIVATE KEY", private) + pem("PUBLIC KEY", public):               true, // each line is read as a separate secret
+		`{"key":` + strconv.Quote(pem("PUBLIC KEY", public)) + "}":            true,
 
-		pem("PRIVATE KEY", private):                                 0,
-		strings.Replace(jwk, "{", `{"d":"`+random+`",`, 1):          0,
-		`{"keys":[` + jwk + `,{"kty":"oct","k":"` + random + `"}]}`: 0,
+		pem("PRIVATE KEY", private):                                 false,
+		strings.Replace(jwk, "{", `{"d":"`+random+`",`, 1):          false,
+		`{"keys":[` + jwk + `,{"kty":"oct","k":"` + random + `"}]}`: false,
 	} {
 		environs := []map[string]string{secretFile(t, text)}
 		if !strings.Contains(text, "\n") {
@@ -48,9 +53,9 @@ func TestSecret_ReportsProblemForPublicKey(t *testing.T) {
 		}
 
 		for _, variables := range environs {
-			s, err := Load(variables)
-			if problems, _ := badsecret.Problems(s.Warnings); err != nil || len(problems) != want {
-				t.Errorf("%q in %v: got problems %v and error %v, want %d problems", text, variables, problems, err, want)
+			_, err := Load(variables)
+			if isRefused := err != nil && strings.Contains(err.Error(), notASecret); isRefused != isPublic || (err != nil && !isPublic) {
+				t.Errorf("%q in %v: got error %v, want it refused as a public key: %t", text, variables, err, isPublic)
 			}
 		}
 	}
@@ -69,9 +74,18 @@ func TestSecret_RecognizesPublicKeyThatLooksLikeComment(t *testing.T) {
 	accept(t, secretFile(t, random+"\n"+pem), badsecret.PublicKeyAdvice)
 }
 
-func TestSecret_WarnsIfValueLooksLikePath(t *testing.T) {
-	accept(t, environ("GATEWAY_JWT_SECRET", "/run/secrets/gateway-jwt-secret.txt"), "looks like a path")
-	accept(t, secretFile(t, "vault:secret/data/production/gateway#jwt"), "line 1: this looks like a path")
+func TestSecret_RefusesPathsAndVariables(t *testing.T) {
+	for text, want := range map[string]string{
+		"/run/secrets/gateway-jwt-secret.txt":      "this is a path",
+		`"/run/secrets/gateway-jwt-secret.txt"`:    "this is a path",
+		"/run/secrets/jwt":                         "this is a path",
+		"vault:secret/data/production/gateway#jwt": "a reference to a vault",
+		"$(cat /run/secrets/gateway-jwt-secret)":   "not expanded",
+		"'${PRODUCTION_GATEWAY_JWT_SECRET}' # v2":  "not expanded",
+	} {
+		refuse(t, environ("GATEWAY_JWT_SECRET", text), want)
+		refuse(t, secretFile(t, random+"\n"+text), want)
+	}
 }
 
 func TestFollowKeys_KeepsOldSecretWhenNewOneIsAppendedToSameLine(t *testing.T) {

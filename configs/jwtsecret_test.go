@@ -24,15 +24,15 @@ func TestSecretFile_HandlesCommentsQuotesAndWhitespace(t *testing.T) {
 		text, warning string
 		want          []string
 	}{
-		{header + "\n" + random, "line 1: this is a comment, so it isn't used as a secret", []string{random}},
-		{"\ufeff  " + header + "\r\n" + random, "replace those keys", []string{random}},
-		{"// Managed by the deploy tool, do not edit\n" + random, "replace those keys", []string{random}},
-		{"#" + random + "\n" + random, "replace those keys", []string{random}},
+		{header + "\n" + random, "", []string{random}},
+		{"\ufeff  " + header + "\r\n" + random, "", []string{random}},
+		{"// Managed by the deploy tool, do not edit\n" + random, "", []string{random}},
+		{"#" + random + "\n" + random, "line 1: this is a comment, so it isn't used as a secret", []string{random}},
 		{"# M\xfcller\n" + strings.Repeat(" ", 40) + "\n" + random, "", []string{random}},
 		{"#" + random + "\n", "", []string{"#" + random}},
 		{"//" + random + "\n" + random, "", []string{"//" + random, random}},
-		{strings.Repeat("-", 40) + "\n" + random, "replace those keys", []string{random}},
-		{"/* Managed by the deploy tool, do not edit */\n" + random, "replace those keys", []string{random}},
+		{strings.Repeat("-", 40) + "\n" + random, "", []string{random}},
+		{"/* Managed by the deploy tool, do not edit */\n" + random, "", []string{random}},
 		{"JWT_SECRET=" + random, "looks like an assignment", []string{"JWT_SECRET=" + random}},
 		{binary, "", []string{binary}},
 		{"\ufeff" + random + "\r\n", "line 1: the secret has", []string{"\ufeff" + random, random}},
@@ -40,7 +40,6 @@ func TestSecretFile_HandlesCommentsQuotesAndWhitespace(t *testing.T) {
 		{random + " # since July", "also accepts keys signed with the clean secret", []string{random + " # since July", random}},
 		{random + "\n " + random, "line 2", []string{random, " " + random}},
 		{"abc " + header, "too short without", []string{"abc " + header}},
-		{"$(cat /run/secrets/gateway-jwt-secret)", "easy to guess", []string{"$(cat /run/secrets/gateway-jwt-secret)"}},
 	} {
 		if got := secretTexts(accept(t, secretFile(t, test.text), test.warning)); !slices.Equal(got, test.want) {
 			t.Errorf("file %q: got secrets %q, want %q", test.text, got, test.want)
@@ -65,7 +64,12 @@ func TestSecretFile_ErrorsExplainTheCause(t *testing.T) {
 
 func TestSecretFile_ReadsEveryTextEncoding(t *testing.T) {
 	for name, text := range testkit.SavedForms(header + "\n" + random + "\n") {
-		secrets := secretTexts(accept(t, secretFile(t, text), "this is a comment, so it isn't used as a secret"))
+		s, err := Load(secretFile(t, text))
+		if err != nil {
+			t.Fatalf("file saved as %s: %v", name, err)
+		}
+
+		secrets := secretTexts(s)
 		isGuessable := func(secret string) bool { return !strings.Contains(strings.ReplaceAll(secret, "\x00", ""), random) }
 		if !slices.Contains(secrets, random) || slices.ContainsFunc(secrets, isGuessable) {
 			t.Errorf("file saved as %s: got secrets %q, want the real secret and no guessable ones", name, secrets)

@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"syscall"
@@ -70,10 +69,12 @@ func TestStatus_ReportsSecretFileMistakesUntilFixed(t *testing.T) {
 	old := harness.NewSecret()
 	_, publicKeys := fixture.NewKeySet(t)
 
-	g := startWithOwnFiles(t, harness.BoltURL(t), old+"\n"+publicKeys)
+	g := startWithOwnFiles(t, harness.BoltURL(t), old)
 	client := g.ClientWith(t, createKey(t, g.Settings, "--project", uuid.NewString()))
-	untilCodes(t, g, health.Critical, "secret_is_public_key")
-	g.WantAdmin("/readyz", http.StatusOK, "unsafe")
+
+	reloadWith(t, g, setting, publicKeys)
+	untilCodes(t, g, health.Critical, "file_refused")
+	client.Read("job").Free()
 
 	reloadWith(t, g, setting, old+harness.NewSecret()+"\n")
 	untilCodes(t, g, health.Critical, "secrets_joined")

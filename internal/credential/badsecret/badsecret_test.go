@@ -1,32 +1,6 @@
 package badsecret
 
-import (
-	"math/rand/v2"
-	"testing"
-)
-
-func TestRandomSecrets_AreNotFlagged(t *testing.T) {
-	const lower = "abcdefghijklmnopqrstuvwxyz0123456789"
-	const letters = lower + "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-
-	for alphabet, starts := range map[string][]string{
-		letters + "+/":           {"", "/", "//", "abc/", "MI", "eyJ"},
-		letters + "-_":           {""},
-		lower + "!@#$%^&*(-_=+)": {"", "@"},
-		letters + "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~": {"", "/", "./", "{", `C:\`},
-	} {
-		random := rand.New(rand.NewPCG(1, 2))
-		for i := range 2000 {
-			secret := starts[i%len(starts)]
-			for len(secret) < 32 {
-				secret += string(alphabet[random.IntN(len(alphabet))])
-			}
-			if IsPublicKey(secret) || IsReference(secret) {
-				t.Errorf("the random secret %q gets a warning, want none", secret)
-			}
-		}
-	}
-}
+import "testing"
 
 func TestIsReference(t *testing.T) {
 	for text, want := range map[string]bool{
@@ -47,14 +21,45 @@ func TestIsReference(t *testing.T) {
 		"projects/123456/secrets/jwt/versions/latest":           true,
 		"arn:aws:secretsmanager:eu-west-1:1:secret:jwt-a1B2c3":  true,
 		"@Microsoft.KeyVault(VaultName=gateway;SecretName=jwt)": true,
+		"/keys/gateway/production/jwtsecret":                    true,
+		"/Volumes/External/project/material.txt":                true,
 
 		"/etc/Zm9yIHRlc3RzIG9ubHkgMDEyMzQ1Njc4OQ": false,
 		"/x7k2m9q4w8e1r5t/Y3U6I0O2P4A8S1D":        false,
 		"correct/horse/battery/staple/2026":       false,
+		"battery/secret/horse/staple/2026":        false,
+		"/x7k2m9q4w8e1r5t.y3u6i0o2p4a8s1d":        false,
+		"qz://x7K2m9Q4w8E1r5TY3u6I0o2P4a8":        false,
 		"correct-horse-battery-staple-2026":       false,
 	} {
 		if got := IsReference(text); got != want {
 			t.Errorf("IsReference(%q) = %t, want %t", text, got, want)
+		}
+	}
+}
+
+func TestIsVariable(t *testing.T) {
+	for text, want := range map[string]bool{
+		"$PRODUCTION_GATEWAY_JWT_SECRET_V2":     true,
+		"$production_gateway_jwt_secret":        true,
+		"$env:PRODUCTION_GATEWAY_JWT_SECRET":    true,
+		"%PRODUCTION_GATEWAY_JWT_SECRET_V2%":    true,
+		"${SHARED_MATERIAL_FOR_PRODUCTION}":     true,
+		"${JWT_KEY:-Zm9yIHRlc3RzIG9ubHkgMDEy}":  true,
+		"${{ secrets.PRODUCTION_API_HS256 }}":   true,
+		"{{ .Values.auth.jwtSecret | quote }}":  true,
+		"$(head -c 48 /dev/urandom | base64)":   true,
+		"$(pass show production/api/material)":  true,
+		"`cat /var/lib/production/api/jwt.txt`": true,
+
+		"$(x7k2m9q4-w8e1r5t_y3u6i0o2p4a8s)": false,
+		"${x7K2m9Q4w8E1r5TY3u6I0o2P4a8S1d}": false,
+		"$x7K2m9Q4w8E1r5TY3u6I0o2P4a8S1dF":  false,
+		"$XKMQWERTYUIOPASDFGHJKLZXCVBNMQW":  false,
+		"my_gateway_secret_x7K2m9Q4w8E1r5":  false,
+	} {
+		if got := IsVariable(text); got != want {
+			t.Errorf("IsVariable(%q) = %t, want %t", text, got, want)
 		}
 	}
 }

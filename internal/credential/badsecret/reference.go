@@ -1,6 +1,13 @@
 package badsecret
 
-import "regexp"
+import (
+	"regexp"
+
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// Syntax alone can't tell a reference from a random secret. One in 64 base64 secrets starts with a slash, and one in
+// 125,000 of Django's has the form $(…). So a reference must also contain words that a person wrote.
 
 const (
 	pathStart = `(@?(~|\.\.?)?/|[A-Za-z]:[\\/]+|[a-z]{3,}/)`
@@ -8,19 +15,39 @@ const (
 )
 
 var (
-	path        = regexp.MustCompile(`^` + pathStart + `[./]*` + word + `([-_. /\\]+` + word + `)+$`)
-	usualFolder = regexp.MustCompile(`^/(run|etc|var|opt|mnt|srv|usr|tmp|app|data|home|root|Users|secrets?|vault)/|^(secrets?|projects)/`)
-	onlyBase64  = regexp.MustCompile(`^[A-Za-z\d+/]+$`)
+	// usualWord matches the words that people use for a secret and its location. The short ones must follow a separator,
+	// or they would appear by chance too often.
+	usualWord = regexp.MustCompile(`(?i)secret|signing|password|credential|private|gateway|config|urandom|openssl` +
+		`|[-_./\\ ](jwt|keys?|token|vault|hmac|hs256|txt|pem|env|json)([-_./\\ ]|\W*$)|^\W+jwt_`)
+	threeWords = regexp.MustCompile(`(?i)([a-z]{3,}[_ ]){2}[a-z]{3,}`)
 
-	url   = regexp.MustCompile(`^(https?://|[a-z][a-z\d+-]+://[\w ./-]+([:@?#][\w./:@?#&=%-]+)?$)|"jwks?_ur[il]\\?"`)
-	vault = regexp.MustCompile(`^((/var)?/run/secrets/|arn:aws|vault:|(file|ssm):/[\w./-]+$|(secret|keyvault)ref:|@Microsoft\.KeyVault\(|<path:)`)
+	path           = regexp.MustCompile(`^` + pathStart + `[./]*` + word + `([-_. /\\]+` + word + `)+$`)
+	usualDirectory = regexp.MustCompile(`^/(run|etc|var|opt|mnt|srv|usr|tmp|app|data|home|root|Users)/|^(secrets?|projects)/`)
+	passphrase     = regexp.MustCompile(`^[a-z]+(/[A-Za-z\d]+)+$`) // words with slashes between them
+
+	anyURL   = regexp.MustCompile(`^[a-z][a-z\d+-]+://[\w ./-]+([:@?#][\w./:@?#&=%-]+)?$`)
+	knownURL = regexp.MustCompile(`^https?://|"jwks?_ur[il]\\?"`)
+	vault    = regexp.MustCompile(`^((/var)?/run/secrets/|arn:aws|vault:|(file|ssm):/[\w./-]+$|(secret|keyvault)ref:|@Microsoft\.KeyVault\(|<path:)`)
+
+	bareVariable = regexp.MustCompile(`^(\$(env:)?\w+|%\w+%)$`) // input.IsUnexpanded knows only names in capital letters
 )
 
-// IsReference reports whether text looks like a secret's location rather than the secret itself: a path, a URL or an
+// IsReference reports whether text is a secret's location rather than the secret itself: a path, a URL or an
 // unresolved vault reference.
 func IsReference(text string) bool {
-	// One in 64 base64 secrets starts with a slash, so a leading slash alone doesn't indicate a path.
-	mayBeRandom := onlyBase64.MatchString(text) && !usualFolder.MatchString(text)
-	isPath := path.MatchString(text) && !mayBeRandom
-	return isPath || url.MatchString(text) || vault.MatchString(text)
+	switch {
+	case knownURL.MatchString(text) || vault.MatchString(text):
+		return true
+	case path.MatchString(text):
+		return usualDirectory.MatchString(text) || (usualWord.MatchString(text) && !passphrase.MatchString(text))
+	}
+	return anyURL.MatchString(text) && usualWord.MatchString(text)
+}
+
+// IsVariable reports whether text is a variable, command or template that wasn't expanded.
+func IsVariable(text string) bool {
+	if input.IsUnexpanded(text) {
+		return usualWord.MatchString(text) || threeWords.MatchString(text)
+	}
+	return bareVariable.MatchString(text) && usualWord.MatchString(text)
 }
