@@ -8,7 +8,7 @@
 # Expect two log messages: the issuer below doesn't exist, and the policy doesn't list the project of the key
 # that `make run` creates.
 #
-# In a second terminal, create credentials. Always specify permissions, or a signed key gets all of them:
+# In a second terminal, create credentials:
 #
 #   source gateway-data/env
 #   key() { GATEWAY_POLICY_FILE=examples/whole-policy/policy.yaml gateway key create --data gateway-data "$@"; }

@@ -10,20 +10,22 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
+// ManageLocks is the permission that lets a service-role key use locks.
+const ManageLocks = "locks.manage"
+
 // Warnings reports mistakes that would prevent a credential from using locks: a misspelling of locks.manage, or a role
 // that can't use that permission. It doesn't check permissions unrelated to locks, because routes and the upstream API
 // can use any name.
 func Warnings(role auth.Kind, permissions []string) (warnings []string) {
-	const manage = "locks.manage"
-	if role != auth.ServiceRole && slices.Contains(permissions, manage) {
+	if role != auth.ServiceRole && slices.Contains(permissions, ManageLocks) {
 		warnings = append(warnings, "only service_role can use locks")
 	}
 
 	for _, permission := range permissions {
 		subject, _, _ := strings.Cut(strings.ToLower(permission), ".")
-		isAboutLocks := subject == "lock" || subject == "locks" || strings.Contains(permission, manage) || input.Closest(permission, manage) != ""
-		if isAboutLocks && permission != manage {
-			warnings = append(warnings, fmt.Sprintf("%q doesn't allow locks; did you mean %s?", permission, manage))
+		isAboutLocks := subject == "lock" || subject == "locks" || strings.Contains(permission, ManageLocks) || input.Closest(permission, ManageLocks) != ""
+		if isAboutLocks && permission != ManageLocks {
+			warnings = append(warnings, fmt.Sprintf("%q doesn't allow locks; did you mean %s?", permission, ManageLocks))
 		}
 	}
 	return warnings

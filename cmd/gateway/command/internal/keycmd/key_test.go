@@ -8,12 +8,14 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/devdata"
@@ -63,6 +65,28 @@ func TestKeyCommands_TolerateMessyInputAndWarnAboutPermissionTypos(t *testing.T)
 	clitest.WantTexts(t, clitest.Printed(t, app, environ, saved, "key", "inspect"), `"can_manage_locks": true`, "expires_at")
 }
 
+func TestKeyCreate_GrantsOnlyLocksByDefault(t *testing.T) {
+	secret := strings.Repeat("k", 32)
+	verifier, err := auth.NewVerifier(auth.Config{Secrets: [][]byte{[]byte(secret)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	s := clitest.Terminal{T: t, App: app, Environ: map[string]string{"GATEWAY_JWT_SECRET": secret}}
+	for flags, want := range map[string][]string{
+		"":                     {"locks.manage"},
+		"--permissions orders": {"orders"},
+		"--permissions *":      {"*"},
+		"--permissions=":       nil,
+		"--role authenticated": nil,
+	} {
+		p, err := verifier.Verify(s.Word("key create --project " + cli.ExampleProject + " " + flags))
+		if err != nil || !slices.Equal(p.Permissions, want) {
+			t.Errorf("key create %s: got permissions %q and error %v, want %q", flags, p.Permissions, err, want)
+		}
+	}
+}
+
 func TestKeyCreate_DescribesTheNewKey(t *testing.T) {
 	environ := map[string]string{
 		"GATEWAY_JWT_SECRET":  strings.Repeat("k", 32),
@@ -70,7 +94,8 @@ func TestKeyCreate_DescribesTheNewKey(t *testing.T) {
 	}
 	for args, want := range map[string]string{
 		"--project shop --id k1": `Created a service-role key with the id "k1" for project shop (` + cli.ExampleProject +
-			"). It has all permissions except registry.manage. It never expires.",
+			"). It has the permission locks.manage. It never expires.",
+		"--project shop --permissions *":                         "It has all permissions except registry.manage.",
 		"--project shop --expires 12m":                           "It expires in 12 minutes, at 20",
 		"--project shop --expires 2w":                            "It expires in 14 days",
 		"--project shop --expires 2999-01-01":                    "at 2999-01-01 00:00:00 UTC.",
@@ -165,7 +190,7 @@ func TestKeyCreate_WarnsIfThePolicyRefusesTheKey(t *testing.T) {
 	const listed, suspended, unlisted = "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11", "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a12", "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a13"
 	const partlySuspended = "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a14"
 	file := clitest.WritePolicy(t, "unlisted_projects: deny\nprojects: {"+listed+": {revoked_keys: [old]}, "+
-		suspended+": {suspended: fully}, "+partlySuspended+": {suspended: true}}")
+		suspended+": {suspended: fully}, "+partlySuspended+": {suspended: partly}}")
 	for _, test := range []struct {
 		name                           string
 		project, id, registry, warning string
