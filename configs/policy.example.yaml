@@ -5,7 +5,7 @@
 # What each project may do. The gateway picks up changes within about two seconds. If the file is invalid, the gateway
 # keeps the last good version. To change the file safely, write a new one and rename it over this one.
 
-unlisted_projects: deny      # a project without an entry below gets 403; default: allow
+unlisted_projects: deny      # a project without an entry below gets 403; with allow, it gets the default limits
 
 default:
   locks_per_minute: 600      # for every project that doesn't set its own; 1 to 1000000000

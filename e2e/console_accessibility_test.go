@@ -190,6 +190,7 @@ func startTroubledGateway(t *testing.T) (adminURL, projectURL, requestID string)
 		"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", `plans:
   free: {requests_per_minute: 60, requests_per_month: 2000}
   pro: {requests_per_minute: 600, requests_per_month: 600000}
+unlisted_projects: allow
 projects:
   `+billing.String()+`:
     name: billing

@@ -125,6 +125,7 @@ func startChatModel(t *testing.T, source rand.Source, s harness.Settings, gatewa
 	s["GATEWAY_UPSTREAM"] = api.URL
 	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", fmt.Sprintf(`
 routes: {/: {auth: required, cost: %d, cost_field: total_tokens}}
+unlisted_projects: allow
 projects:
   %s: {concurrent_requests: %d}
   %s: {concurrent_requests: %d, credits_per_5s: %d, requests_per_minute: 100000}

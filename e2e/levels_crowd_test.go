@@ -40,7 +40,7 @@ type batchJob struct {
 func checkPermitCrowds(t *testing.T, source rand.Source, s harness.Settings, gateways int, minUse float64) {
 	random := rand.New(source)
 	jobs := map[string]*batchJob{}
-	policy := "routes: {/: {auth: required}}\nprojects:\n"
+	policy := "routes: {/: {auth: required}}\nunlisted_projects: allow\nprojects:\n"
 	addJob := func(clients, permits int) *batchJob {
 		j := &batchJob{project: uuid.New(), clients: clients, permits: permits}
 		jobs[j.project.String()] = j

@@ -27,7 +27,8 @@ func TestBrowser_CallsAPIFromAnotherOrigin(t *testing.T) {
 	limited := uuid.New()
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all",
-		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("routes: {/: {auth: {roles: [anon]}}}\nprojects: {%s: {requests_per_minute: 1}}", limited)),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
+			"routes: {/: {auth: {roles: [anon]}}}\nunlisted_projects: allow\nprojects: {%s: {requests_per_minute: 1}}", limited)),
 	})
 	key := func(project uuid.UUID) []string {
 		credential := g.Mint(t, auth.Grant{Kind: auth.Anon, Project: project})

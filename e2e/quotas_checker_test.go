@@ -68,7 +68,7 @@ func openFreeTier(t *testing.T, source rand.Source, gateways int, s harness.Sett
 	s["GATEWAY_JWT_SECRET"] = harness.NewSecret()
 	s["GATEWAY_UPSTREAM"] = api.URL
 	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
-		"default: {used_up_status: 402}\nroutes:\n%s  /dead: {auth: required, cost: 1, upstream: 'http://%s'}\n", b.routesText(), redistest.FreeAddr(t)))
+		"unlisted_projects: allow\ndefault: {used_up_status: 402}\nroutes:\n%s  /dead: {auth: required, cost: 1, upstream: 'http://%s'}\n", b.routesText(), redistest.FreeAddr(t)))
 	for range gateways {
 		b.gateways = append(b.gateways, harness.Start(t, s))
 	}

@@ -42,6 +42,7 @@ func TestConsoleScreenshots(t *testing.T) {
 	busyHour := inventUsage(t, store, 63*24, billing, search)
 	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", `plans:
   pro: {requests_per_minute: 60, requests_per_month: 750000}
+unlisted_projects: allow
 projects:
   `+billing.String()+`:
     name: billing
@@ -122,7 +123,7 @@ routes:
 func takeRejectedRequest(t *testing.T, b browser, project uuid.UUID) {
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
-	policy := harness.WriteFile(t, "policy.yaml", "projects:\n  "+project.String()+":\n    name: billing\n    requests_per_minute: 2\n")
+	policy := harness.WriteFile(t, "policy.yaml", "unlisted_projects: allow\nprojects:\n  "+project.String()+":\n    name: billing\n    requests_per_minute: 2\n")
 	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required", "GATEWAY_POLICY_FILE": policy})
 	web := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_web"}))
 

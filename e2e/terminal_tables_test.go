@@ -114,7 +114,7 @@ func wantFit(t *testing.T, command, screen string, width int) {
 
 func TestPolicyCheck_PrintsWarningsBeforeSummary(t *testing.T) {
 	t.Parallel()
-	policy := harness.WriteFile(t, "policy.yaml", "projects: {"+uuid.NewString()+": {credits_per_day: 5}}\n")
+	policy := harness.WriteFile(t, "policy.yaml", "unlisted_projects: allow\nprojects: {"+uuid.NewString()+": {credits_per_day: 5}}\n")
 
 	screen := harness.RunInTerminal(t, harness.Command(t, nil, "policy", "check", policy), 80).Stdout
 	if !strings.HasPrefix(screen, "warning:") || !strings.Contains(screen, "\nvalid policy for 1 project\n") {

@@ -41,6 +41,7 @@ routes:
   /: {auth: required}
   /admin: {auth: service_role}
   /public: {auth: optional, %s}
+unlisted_projects: allow
 projects: {%s}
 `
 

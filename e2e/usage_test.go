@@ -25,7 +25,8 @@ func TestUsage_SurvivesRestartsAndStoreCopies(t *testing.T) {
 	project, from := uuid.New(), harness.BoltURL(t)
 	s := harness.Settings{
 		"GATEWAY_STORE": from, "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"), "GATEWAY_PROXY_AUTH": "required",
-		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("projects: {%s: {name: billing, requests_per_day: 3}}", project)),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
+			"unlisted_projects: allow\nprojects: {%s: {name: billing, requests_per_day: 3}}", project)),
 	}
 	g := harness.Start(t, s)
 	user := auth.Grant{Kind: auth.AuthUser, Project: project, UserID: "=1+1", ExpiresAt: time.Now().Add(time.Hour)}

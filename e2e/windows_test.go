@@ -153,7 +153,7 @@ func TestWindows_AdmitTheirLimitAndNoMore(t *testing.T) {
 func checkRandomRatePlans(t *testing.T, count int, shared harness.Settings) {
 	random := rand.New(rand.NewPCG(*windowsSeed, 0))
 	plans := make([]randomRatePlan, 6)
-	planLines, projectLines := "plans:\n", "projects:\n"
+	planLines, projectLines := "plans:\n", "unlisted_projects: allow\nprojects:\n"
 	for i := range plans {
 		plans[i] = newRandomRatePlan(random)
 		planLines += fmt.Sprintf("  p%d: %s\n", i, plans[i].text)

@@ -109,7 +109,7 @@ func TestIdentity_ForwardsCallerRestrictions(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
 	g, suspended := startGateway(t, upstream), uuid.New()
-	g.setPolicy("projects: {%s: {suspended: true}}", suspended)
+	g.setPolicy("projects: {%s: {suspended: partly}}", suspended)
 	for want, grant := range map[string]auth.Grant{ // values are in the order of restrictionHeaders
 		"[[*] [] [] []]":                           {Kind: auth.ServiceRole},
 		"[[] [] [true] []]":                        {Kind: auth.Anon, Project: suspended},
@@ -159,7 +159,7 @@ func TestIdentity_OtherAuthSchemesAreLeftToTheUpstream(t *testing.T) {
 func TestIdentity_AppliesRevocationAndSuspension(t *testing.T) {
 	t.Parallel()
 	project, suspended := uuid.New(), uuid.New()
-	parsed, err := policy.Parse("test", []byte("projects:\n  "+project.String()+": {revoked_keys: [revoked]}\n  "+suspended.String()+": {suspended: true}\n"))
+	parsed, err := policy.Parse("test", []byte("projects:\n  "+project.String()+": {revoked_keys: [revoked]}\n  "+suspended.String()+": {suspended: partly}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ func TestQuota_LimitsForwardedRequests(t *testing.T) {
 				forwarded++
 				w.Header().Set("X-RateLimit-Remaining", "set by the upstream")
 			})
-			parsed, err := policy.Parse("test", []byte("projects: {"+limited.String()+": {requests_per_minute: 2"+c.policy+"}}"))
+			parsed, err := policy.Parse("test", []byte("unlisted_projects: allow\nprojects: {"+limited.String()+": {requests_per_minute: 2"+c.policy+"}}"))
 			if err != nil {
 				t.Fatal(err)
 			}

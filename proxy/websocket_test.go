@@ -216,7 +216,7 @@ func TestWebSocket_ClosesWhenCredentialIsNoLongerValid(t *testing.T) {
 		want     string
 	}{
 		"revoked":   {0, "revoked_keys: [key_a]", "\x88\x0d\x03\xf0key revoked"},
-		"suspended": {0, "suspended: true", "\x88\x13\x03\xf0project suspended"},
+		"suspended": {0, "suspended: partly", "\x88\x13\x03\xf0project suspended"},
 		"expired":   {5 * time.Second, "revoked_keys: [key_b]", "\x88\x14\x03\xf0credential expired"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -267,7 +267,7 @@ func TestWebSocket_StalledClientsDoNotBlockOthers(t *testing.T) {
 	for range clients {
 		g.openWebSocket("Authorization: Bearer " + credential)
 	}
-	current, err := policy.Parse("policy.yaml", []byte("projects:\n  "+project.String()+": {suspended: true}\n"))
+	current, err := policy.Parse("policy.yaml", []byte("projects:\n  "+project.String()+": {suspended: partly}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -283,7 +283,7 @@ func TestWebSocket_StalledClientsDoNotBlockOthers(t *testing.T) {
 func TestWebSocket_IsRefusedForSuspendedProject(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
-	suspended, err := policy.Parse("policy.yaml", []byte("projects:\n  "+project.String()+": {suspended: true}\n"))
+	suspended, err := policy.Parse("policy.yaml", []byte("projects:\n  "+project.String()+": {suspended: partly}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,13 +14,14 @@ func TestRevocationsDigest_CoversOnlyRevokedKeysAndSuspensions(t *testing.T) {
 	const released = "3e8628b7a12a" // the digest of base, which must not change between releases
 	for projects, wantSame := range map[string]bool{
 		base: true,
-		"#2: {suspended: true}, #1: {revoked_keys: [b, a, a], max_leases: 1}": true,
-		base + ", #3: {suspended: false, allowed_ips: 10.0.0.0/8}":            true,
+		"#2: {suspended: partly}, #1: {revoked_keys: [b, a, a], max_leases: 1}": true,
+		base + ", #3: {suspended: false, allowed_ips: 10.0.0.0/8}":              true,
 
 		"#1: {revoked_keys: [a]}, #2: {suspended: partly}":                       false,
 		"#1: {revoked_keys: ['a b']}, #2: {suspended: partly}":                   false,
 		"#3: {revoked_keys: [a, b]}, #2: {suspended: partly}":                    false,
 		"#1: {revoked_keys: [a, b]}, #2: {suspended: fully}":                     false,
+		"#1: {revoked_keys: [a, b]}, #2: {suspended: true}":                      false,
 		"#1: {revoked_keys: [a, b]}, #2: {}":                                     false,
 		"#1: {revoked_keys: [a, b], suspended: partly}, #2: {suspended: partly}": false,
 	} {

@@ -93,7 +93,7 @@ func TestWindows_AreFoundWithoutAllocating(t *testing.T) {
 }
 
 func TestWindows_KeepLimitsComparable(t *testing.T) {
-	limits := func(fields string) Limits { return parse(t, inProject(fields)).Project(billing).Limits }
+	limits := func(fields string) Limits { return parse(t, inProject(fields)+allowUnlisted).Project(billing).Limits }
 	one := limits("{requests_per_hour: 9, requests_per_10s: 1}")
 
 	if one != limits("{requests_per_10s: 1, requests_per_hour: 9}") {
@@ -166,7 +166,7 @@ func TestWindows_AreLimitedInNumber(t *testing.T) {
 		spread(3, 3, 3, 4): `1: and plan "pro", it has 13`,
 	})
 
-	fullest := parse(t, spread(0, 2, 8, 2)+inProject("{plan: pro, "+someWindows("", 8)+"}"))
+	fullest := parse(t, spread(0, 2, 8, 2)+inProject("{plan: pro, "+someWindows("", 8)+"}")+allowUnlisted)
 	project := fullest.Project(billing)
 	if got := len(project.AppendWindows(nil, routeAt(fullest, "/a"))); got != MaxWindows {
 		t.Errorf("largest valid policy: got %d windows for one request, want %d", got, MaxWindows)
@@ -182,7 +182,7 @@ func TestWindows_AreDetectedInDefaultsRoutesGroupsAndProjects(t *testing.T) {
 		"default: {routes: {g: {requests_per_minute: 5}}}": true,
 		inProject("requests_per_hour: 5"):                  true,
 	} {
-		p := parse(t, "routes: {/b: {limit_groups: g}, /a: {limit_groups: g}}\n"+text)
+		p := parse(t, "routes: {/b: {limit_groups: g}, /a: {limit_groups: g}}\n"+text+allowUnlisted)
 		project := p.Project(billing)
 		if got := project.HasWindows(routeAt(p, "/a")); got != want || (len(p.WindowFields()) > 0) != want {
 			t.Errorf("%q: HasWindows is %t and WindowFields is %s, want %t", text, got, p.WindowFields(), want)
@@ -200,7 +200,7 @@ func TestWindows_Warnings(t *testing.T) {
 		"default: {requests_per_15m: 5}\nplans: {a: {requests_per_10m: 11}}":       "2: allows only 10",
 		"default: {requests_per_10m: 5}\nplans: {a: {requests_per_15m: 11}}":       "2: allows only 10",
 
-		inProject("{plan: a, requests_per_day: 25}") + "plans: {a: {requests_per_hour: 1}}": "3: allows only 24",
+		inProject("{plan: a, requests_per_day: 25}") + "plans: {a: {requests_per_hour: 1}}" + allowUnlisted: "3: allows only 24",
 
 		"default: {requests_per_10s: 5, caller_requests_per_10s: 5}":                                  "1: make it lower than requests_per_10s",
 		"default: {requests_per_day: 24, caller_requests_per_hour: 1}":                                "1: despite caller_requests_per_hour (1)",

@@ -19,8 +19,8 @@ func TestComparePolicies(t *testing.T) {
 	limits := func(i int) string {
 		return fmt.Sprintf("{locks_per_minute: %d00, requests_per_minute: %[1]d000}", 1+i%3)
 	}
-	plans := fmt.Appendf(nil, "plans: {p0: %s, p1: %s, p2: %s}\nprojects:\n", limits(0), limits(1), limits(2))
-	writtenOut := []byte("projects:\n")
+	plans := fmt.Appendf(nil, "plans: {p0: %s, p1: %s, p2: %s}\nunlisted_projects: allow\nprojects:\n", limits(0), limits(1), limits(2))
+	writtenOut := []byte("unlisted_projects: allow\nprojects:\n")
 	for i := range 50_000 {
 		id := uuid.New()
 		plans = fmt.Appendf(plans, "  %s: {plan: p%d}\n", id, i%3)

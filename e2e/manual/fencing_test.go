@@ -32,7 +32,7 @@ func TestFencing_OneWriteAtATime(t *testing.T) {
 	// The plan sets a different limit on the same route, which must not replace the recipe's limit.
 	project := uuid.New()
 	const plan = "plans: {pro: {concurrent_requests: 10, routes: {/report: {requests_per_minute: 100000}}}}\n"
-	entry := fmt.Sprintf("projects: {%s: {plan: pro, concurrent_requests: 20}}\n", project)
+	entry := fmt.Sprintf("unlisted_projects: allow\nprojects: {%s: {plan: pro, concurrent_requests: 20}}\n", project)
 
 	for name, c := range map[string]struct {
 		policy       string

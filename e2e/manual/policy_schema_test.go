@@ -90,7 +90,7 @@ func TestPolicySchema_AcceptsPoliciesInManualAndExamples(t *testing.T) {
 func TestPolicySchema_AgreesWithParserOnEdgeCases(t *testing.T) {
 	t.Parallel()
 	check := printedSchema(t)
-	inProject := "projects: {6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11: "
+	inProject := "unlisted_projects: allow\nprojects: {6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11: "
 
 	for text, isValid := range map[string]bool{
 		"{}": true,

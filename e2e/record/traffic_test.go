@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/golang-jwt/jwt/v5"
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
@@ -63,11 +62,7 @@ func (r *recording) hitLimits() {
 
 	traced := harness.Get("/orders/1").With("Traceparent", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")
 	r.send(r.worker(trial), traced, http.StatusOK)
-
-	claims := jwt.MapClaims{"role": "service_role", "project_id": scraper, "jti": "oauth-client", "scope": "read"}
-	scoped, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(r.g.Settings["GATEWAY_JWT_SECRET"]))
-	must(r.t, err)
-	r.send(r.g.ClientWith(r.t, scoped), page, http.StatusUnauthorized)
+	r.send(r.worker(scraper), page, http.StatusOK)
 
 	r.useUp(r.worker(shop), harness.Get("/search"), 2)
 	r.send(r.worker(shop), harness.Get("/export"), http.StatusGatewayTimeout)

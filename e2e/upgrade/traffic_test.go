@@ -26,7 +26,7 @@ func TestPreviousRelease_SharesTraffic(t *testing.T) {
 			t.Parallel()
 			project, api := uuid.New(), fixture.StartStaticAPI(t, http.StatusOK, "a page")
 			policy := "rate_limit_reset: seconds\nplans: {pro: {requests_per_minute: 600}}\nroutes: {/orders: {auth: required}}\n" +
-				"projects: {" + project.String() + ": {plan: pro}}\n"
+				"unlisted_projects: allow\nprojects: {" + project.String() + ": {plan: pro}}\n"
 			shared := harness.Settings{
 				"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": store(t), "GATEWAY_UPSTREAM": api,
 				"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),

@@ -88,7 +88,7 @@ const (
 	halfAdmin   in  in       in       in      403   403      in   403   in        403     403       403
 	adminKey    in  in       in       in      403   403      in   in    in        403     403       403
 	theirKey    in  in       in       in      403   403      403  403   in        403     403       403
-	suspended   in  in       in       in      403   403      403  403   403       403     403       403
+	suspended   in  403      403      403     403   403      403  403   403       403     403       403
 	partly      in  in       in       in      403   403      403  403   403       403     403       403
 	fully       in  403      403      403     403   403      403  403   403       403     403       403
 	fullyUser   in  403      403      403     403   403      403  403   403       403     403       403

@@ -115,7 +115,7 @@ func TestCredits_AreEnforcedLikeRequestQuotas(t *testing.T) {
 	t.Parallel()
 	billingDay := time.Now().UTC().AddDate(0, 0, 3).Day()
 	month := usage.BillingMonth(billingDay, time.Now())
-	limits := fmt.Sprintf("projects: {PROJECT: {name: shop, requests_per_month: 5, credits_per_month: 13, billing_day: %d}}", billingDay)
+	limits := fmt.Sprintf("unlisted_projects: allow\nprojects: {PROJECT: {name: shop, requests_per_month: 5, credits_per_month: 13, billing_day: %d}}", billingDay)
 	s := newProxyFixture(t, respondAsAsked, pricedRoutes+limits, nil)
 
 	response, _ := s.get("/scrape")

@@ -66,7 +66,7 @@ func TestBillable_UnbilledRouteCountsOnlyTowardRateLimit(t *testing.T) {
 func testUnbilledRouteCountsOnlyTowardRateLimit(t testing.TB) {
 	const routes = "routes: {/pay: {billable: false}, /free: {billable: false, strip_prefix: true}}\n"
 	for _, limit := range []string{"requests_per_day", "requests_per_month"} {
-		s := newProxyFixture(t, serveContent, routes+"projects: {PROJECT: {name: shop, requests_per_minute: 3, "+limit+": 1}}", nil)
+		s := newProxyFixture(t, serveContent, routes+"unlisted_projects: allow\nprojects: {PROJECT: {name: shop, requests_per_minute: 3, "+limit+": 1}}", nil)
 		s.want("in", "/pay")
 		s.want("in", "/orders")
 		s.want("429", "/orders")

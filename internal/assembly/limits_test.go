@@ -50,7 +50,7 @@ func TestLimits_EveryFieldAppearsInEachInterface(t *testing.T) {
 		}
 		id, plain := uuid.New(), strings.Trim(value, `"`)
 
-		file, err := policy.Parse("p", fmt.Appendf(nil, "plans: {pro: {%s: %s}}\nprojects: {%s: {plan: pro}}", name, value, id))
+		file, err := policy.Parse("p", fmt.Appendf(nil, "plans: {pro: {%s: %s}}\nunlisted_projects: allow\nprojects: {%s: {plan: pro}}", name, value, id))
 		must(t, err)
 		if reflect.ValueOf(file.Project(id).Limits).FieldByIndex(field.Index).IsZero() {
 			t.Errorf("%s: a project doesn't inherit it from its plan", name)

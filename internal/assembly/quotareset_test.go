@@ -23,7 +23,7 @@ import (
 
 // distantResetPolicy returns a policy whose monthly quota resets in about two weeks, regardless of today's date.
 func distantResetPolicy() string {
-	return fmt.Sprintf("projects: {PROJECT: {requests_per_month: 99, billing_day: %d}}", time.Now().AddDate(0, 0, 14).Day())
+	return fmt.Sprintf("unlisted_projects: allow\nprojects: {PROJECT: {requests_per_month: 99, billing_day: %d}}", time.Now().AddDate(0, 0, 14).Day())
 }
 
 func TestResetHeader_DistantResetIsOmittedFrom413And503(t *testing.T) {

@@ -30,6 +30,7 @@ routes:
   /: {auth: required, cost: 3}
   /chat: {auth: required, cost: 100, cost_field: prompt + 2*tokens}
   /balance: {auth: required, cost: 0}
+unlisted_projects: allow
 projects:
   %s: {plan: pro, revoked_keys: [%s]}
 plans:

@@ -59,7 +59,8 @@ func TestPolicyFile_CanSuspendAndRevokeButNotOverrideTheRegistry(t *testing.T) {
 		_, other := g.issue(globex, "")
 
 		g.link.down.Store(true)
-		g.setFile(plans + fmt.Sprintf("projects:\n  ACME: {plan: pro, max_leases: 1, suspended: fully}\n  GLOBEX: {revoked_keys: [%s, %s]}", id, pasted))
+		g.setFile(plans + fmt.Sprintf("projects:\n  ACME: {plan: pro, max_leases: 1, suspended: fully}\n  GLOBEX: {revoked_keys: [%s, %s]}", id, pasted) +
+			"\nunlisted_projects: allow")
 		settle()
 
 		if p := g.Policy().Project(acme); !p.Denied || p.Plan != "free" || p.Name != "acme" || p.MaxLeases == 1 {
@@ -149,6 +150,7 @@ func TestImport_PreservesSettingsAndRevocations(t *testing.T) {
 
 		const stays = plans + "routes: {/staff: {auth: {roles: [service_role], projects: [ROUTED]}}}\n"
 		g.setFile(stays + `
+unlisted_projects: allow
 projects:
   MANAGER: {}
   ROUTED: {}
@@ -169,7 +171,7 @@ projects:
 		}
 
 		g.setFile(stays)
-		if p := g.Policy().Project(acme); p.Limits != before.Limits || p.Suspension != "partly" || p.Name != "acme" || !p.Revoked("old") {
+		if p := g.Policy().Project(acme); p.Limits != before.Limits || p.Suspension != "fully" || p.Name != "acme" || !p.Revoked("old") {
 			t.Errorf("without its entry in the file, the imported project is %+v, want it as before: %+v", p, before)
 		}
 		if p := g.Policy().Project(globex); !p.Denied || p.Plan != "free" {

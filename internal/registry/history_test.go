@@ -43,7 +43,7 @@ func TestPolicyAt_ReturnsProjectsAsOfTheGivenTime(t *testing.T) {
 	}
 
 	file, err := policy.Parse("p.yaml", []byte("plans: {free: {requests_per_month: 100}, pro: {requests_per_month: 900}}\n"+
-		"projects: {"+inFile.String()+": {name: staff, plan: pro}}"))
+		"unlisted_projects: allow\nprojects: {"+inFile.String()+": {name: staff, plan: pro}}"))
 	if err != nil {
 		t.Fatal(err)
 	}

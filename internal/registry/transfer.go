@@ -91,7 +91,7 @@ func (i *importer) add(id uuid.UUID) error {
 
 	if existing.entry != nil {
 		i.Existing = append(i.Existing, id)
-		i.suspend(id, *existing.entry, suspensionOf(inFile))
+		i.suspend(id, *existing.entry, inFile.Suspension)
 		return nil
 	}
 
@@ -140,18 +140,11 @@ func (i *importer) suspend(id uuid.UUID, entry Entry, suspension string) {
 	}
 }
 
-func suspensionOf(p policy.Project) string {
-	if p.Suspension == "true" {
-		return partly
-	}
-	return p.Suspension
-}
-
 // entryIn converts a project in the policy file to an Entry, applying the same validation as the API.
 func entryIn(file *policy.Policy, id uuid.UUID) (Entry, error) {
 	p := file.Project(id)
 	patch := members{}
-	for name, text := range map[string]string{"name": p.Name, "plan": p.Plan, "suspended": suspensionOf(p)} {
+	for name, text := range map[string]string{"name": p.Name, "plan": p.Plan, "suspended": p.Suspension} {
 		if text != "" {
 			patch[name], _ = json.Marshal(text) // can't fail for a string
 		}

@@ -10,6 +10,7 @@ routes:
   /imports/{id}/*: {auth: service_role, cost: 1, lock: "import:{id}"}
   /uploads: {auth: required, cost: 1, buffer_body: true}
   /unreachable: {auth: required, cost: 1, upstream: "https://API_ADDRESS"}
+unlisted_projects: allow
 projects:
   90628042-d930-44e5-b2fd-9f678630518e: {name: billing, requests_per_day: 5, caller_requests_per_day: 3, caller_requests_per_hour: 50, revoked_keys: [leaked]}
   7b245b59-e93c-4c8e-8164-c3789a74b54a: {max_leases: 1, plan: free}

@@ -13,7 +13,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/middleware"
@@ -57,7 +56,7 @@ var (
 func TestProject_ShowsUsageAndTheLimitThatWasHit(t *testing.T) {
 	f := newFixture(t)
 	f.setPolicy("default: {requests_per_minute: 100, requests_per_day: 4000}")
-	f.console.PolicyStatus = func() policy.Status { return policy.Status{} }
+	f.useEditablePolicyFile()
 	yesterday := dayOf(time.Now().Add(-day)).Start
 	quiet, busy := hourOf(yesterday.Add(9*time.Hour)), hourOf(yesterday.Add(14*time.Hour))
 	f.use(quiet.Start, bob, usage.Admitted, 0, 100)

@@ -14,7 +14,7 @@ func TestNotices_SayIfOutageDisablesRateLimits(t *testing.T) {
 		kept     = "critical store_unavailable|!enforced"
 		limited  = "default: {requests_per_minute: 5}\n"
 		refusing = "default: {requests_per_minute: 5, when_store_unavailable: refuse}\n"
-		project  = "projects: {6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11: "
+		project  = "unlisted_projects: allow\nprojects: {6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11: "
 	)
 
 	for name, c := range map[string]struct {

@@ -36,6 +36,7 @@ routes:
   /internal: {auth: deny}
   /files: {upstream: http://files/base}
 plans: {pro: {requests_per_minute: 300}}
+unlisted_projects: allow
 projects: {`+devdata.Project.String()+`: {plan: pro}}`)
 	for path, wants := range map[string][]string{
 		"/files/a?b":  {`as "/base/files/a"`, "auth required GATEWAY_PROXY_AUTH", "upstream http://files/base route /files", "requests_per_minute 300 plan pro"},
@@ -82,6 +83,7 @@ default: {requests_per_minute: 600, routes: {/: {requests_per_minute: 60}}}
 plans:
   pro: {credits_per_month: 50000}
   free: {credits_per_day: 100, routes: {/scrape: {requests_per_minute: 5}}}
+unlisted_projects: allow
 projects: {`+devdata.Project.String()+`: {plan: free, billing_day: 17}}
 rate_limit_reset: seconds`)
 
@@ -142,6 +144,7 @@ func TestPolicyCheck_SummarizesThePolicy(t *testing.T) {
   /account: {auth: {roles: [authenticated]}, alarm: false}
 issuers: {https://login.example.test: {audience: api, project_claim: tid}}
 plans: {pro: {locks_per_minute: 900}}
+unlisted_projects: allow
 projects: {`+devdata.Project.String()+`: {name: Shop, plan: pro}}`)
 	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file), "projects: Shop plans: pro issuers: https://login.example.test",
 		"/account line 3, no alarm role authenticated", "public paths: all other paths, /hooks")

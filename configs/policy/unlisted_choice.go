@@ -1,0 +1,83 @@
+package policy
+
+import (
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/quota/limitdef"
+)
+
+// coverage is how much of a project's API traffic is limited.
+type coverage int
+
+const (
+	coversNothing coverage = iota
+	coversSome             // only some routes, or each caller separately, which leaves out service-role keys
+	coversAll
+)
+
+// requireUnlistedChoice reports an error if deleting a project's entry would lift its limits, unless the file says what
+// happens to unlisted projects. Neither value is a safe default: with deny, adding the first entry would cost every
+// other project its locks.
+func (p *parser) requireUnlistedChoice() {
+	limitsAreUnreliable := p.errs.count > 0
+	if limitsAreUnreliable || p.policy.Line("unlisted_projects") > 0 {
+		return
+	}
+
+	byPlan := map[string]coverage{"": p.policy.planCoverage("")}
+	for name := range p.policy.plans {
+		byPlan[name] = p.policy.planCoverage(name)
+	}
+
+	var (
+		first     uuid.UUID
+		firstLine int
+	)
+	for _, id := range p.policy.IDs() {
+		project := p.policy.projects[id]
+		isEarlier := firstLine == 0 || project.Line < firstLine
+		if isEarlier && max(coverageOf(project.explain(limitdef.SourceProject)), byPlan[project.Plan]) > byPlan[""] {
+			first = id
+			firstLine = project.Line
+		}
+	}
+
+	if firstLine > 0 {
+		p.errs.add(locationOf(p.file, firstLine, "projects", first.String()),
+			"this project is limited, but a project without an entry isn't, so deleting the entry would lift its limits; "+
+				`add the top-level line "unlisted_projects: allow" to accept that, `+
+				`or list every project in use, including those that only hold locks, and add "unlisted_projects: deny"`)
+	}
+}
+
+// planCoverage returns the coverage of a plan's limits, including inherited ones. The name may be empty.
+func (p *Policy) planCoverage(name string) coverage {
+	found := coverageOf(p.ExplainPlan(name))
+	for _, limit := range p.ExplainRouteLimits(name) {
+		if limitsAPI(limit.Explanation) {
+			return max(found, coversSome)
+		}
+	}
+	return found
+}
+
+// coverageOf returns the coverage of limits that apply to all routes.
+func coverageOf(limits []Explanation) coverage {
+	found := coversNothing
+	for _, limit := range limits {
+		switch {
+		case !limitsAPI(limit):
+		case limitdef.Of(limit.Field).Owner == limitdef.Project:
+			return coversAll
+		default:
+			found = coversSome
+		}
+	}
+	return found
+}
+
+// limitsAPI reports whether a limit restricts forwarded requests or their credits. A burst only shapes another limit.
+func limitsAPI(limit Explanation) bool {
+	isSet := limitdef.Amount(limit.Field, limit.Value) != limitdef.Unlimited
+	return isSet && limitdef.Of(limit.Field).IsForAPI() && limit.Field != limitdef.Burst
+}
