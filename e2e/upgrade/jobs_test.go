@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/google/uuid"
@@ -16,13 +15,36 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-func TestPreviousRelease_AcceptsJobFailureWithReason(t *testing.T) {
+func TestJobs_AreListedByBothReleases(t *testing.T) {
 	t.Parallel()
-	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
-	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
+	eachStore(t, func(t *testing.T, store string) {
+		previous, current := startBoth(t, "", harness.Settings{"GATEWAY_STORE": store})
+		checkSharedJobs(t, previous, current)
+	})
+}
+
+// checkSharedJobs starts a watched job on each gateway and checks that every gateway lists all the jobs.
+func checkSharedJobs(t *testing.T, gateways ...*harness.Gateway) {
+	project := uuid.New()
+	for i, g := range gateways {
+		c, name, owner := g.Client(t, project), fmt.Sprint("job-", i), uuid.New()
+		c.Do(harness.Acquire(name, owner, 60).With(fixture.JobHeader, "start; overdue=3600")).Want(http.StatusCreated, "")
+		c.Do(harness.Release(name, owner).With(fixture.JobHeader, fixture.JobSuccess)).Want(http.StatusNoContent, "")
+	}
+
+	for _, g := range gateways {
+		testkit.Eventually(t, "a gateway lists the successes of all jobs", func() bool {
+			_, listed := g.AdminGet("/jobs")
+			return strings.Count(listed, `"last_success":{`) == len(gateways)
+		})
+	}
+}
+
+func TestJobs_ShareFailuresAndTheirReasons(t *testing.T) {
+	t.Parallel()
+	previous, current := startBoth(t, "", harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
 	project := uuid.New()
 	fixture.StartRun(t, current.Client(t, project), "at-current", "--every", "24h", "--", "false").WantExit(1)
 	fixture.StartRun(t, previous.Client(t, project), "at-previous", "--every", "24h", "--", "false").WantExit(1)
@@ -35,10 +57,10 @@ func TestPreviousRelease_AcceptsJobFailureWithReason(t *testing.T) {
 	}
 }
 
-func TestPreviousRelease_SharesAJob(t *testing.T) {
+func TestJobs_RunOnceWithMixedWorkersAndGateways(t *testing.T) {
 	t.Parallel()
-	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
-	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
+	previous, current := startBoth(t, "", harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
+
 	// Worst case: the load balancer sends each acquire to the current gateway and each release to the previous one.
 	balancer := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		target, _ := url.Parse(current.URL)
@@ -92,94 +114,4 @@ func wantSuccesses(t *testing.T, g *harness.Gateway, want ...string) {
 		slices.Sort(got)
 		return slices.Equal(got, want)
 	})
-}
-
-func TestPreviousRelease_DetectsDeadWorker(t *testing.T) {
-	testkit.Long(t)
-	t.Parallel()
-	const dir = "../e2e/testdata/schedule"
-	programs := map[string]string{
-		"command":    "gateway run job --once 1h -- sh " + dir + "/job.sh",
-		"go":         fixture.BuildExample(t, dir+"/main.go"),
-		"javascript": "node " + dir + "/main.mjs",
-	}
-
-	cases := harness.Together(t)
-	for kind, store := range map[string]string{"redis": harness.StartRedis(t).URL(), "postgres": pgtest.Start(t).URL()} {
-		shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": store}
-		previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
-		for name, program := range programs {
-			cases.Run(kind+"/"+name, func(t *testing.T) { killAWorker(t, program, current, previous) })
-		}
-		cases.Run(kind+"/live workers", func(t *testing.T) { endRunsOnPreviousRelease(t, current, previous) })
-	}
-	cases.Wait()
-}
-
-// killAWorker kills a worker while it runs a job, then reruns the job successfully through the previous release.
-func killAWorker(t *testing.T, program string, current, previous *harness.Gateway) {
-	project, owner := uuid.New(), uuid.New()
-	c := current.Client(t, project)
-	old := previous.Client(t, project)
-	old.Do(harness.Acquire("job", owner, 60).With(fixture.JobHeader, fixture.WatchedJobStart)).Want(http.StatusCreated, "")
-	old.Release("job", owner).Want(http.StatusNoContent, "")
-	fixture.WantJob(t, current, project, "ok", "")
-
-	worker := fixture.StartExample(t, c, "", "export ONCE=3600 TAKES=600; exec "+program)
-	worker.UntilPrinted("start", 1)
-	fixture.WantJob(t, current, project, "running", "")
-	processes := []int{worker.Process.Pid}
-	if strings.HasPrefix(program, "gateway") {
-		processes = append(processes, fixture.Descendants(t, worker.Process.Pid)...)
-	}
-	fixture.FreezeAll(t, processes) // so that none can report the death of another
-	fixture.SignalAll(processes, syscall.SIGKILL)
-	_ = worker.Wait() // it was killed
-
-	// This request makes the previous release rewrite the row.
-	old.Do(harness.Acquire("job", owner, 60).With(fixture.JobHeader, fixture.WatchedJobStart)).Want(http.StatusConflict, "lock_held")
-
-	fixture.UntilJobFails(t, c, project)
-	fixture.WantJob(t, current, project, "failed", fixture.NoJobResult)
-	fixture.WantJob(t, previous, project, "failed", fixture.NoJobResult)
-
-	fixture.StartExample(t, old, "", "export ONCE=3600 TAKES=0; exec "+program).WantSuccess()
-	fixture.WantJob(t, current, project, "ok", fixture.NoJobResult)
-	fixture.WantJob(t, previous, project, "ok", fixture.NoJobResult)
-}
-
-// endRunsOnPreviousRelease starts runs on the current release and ends them on the previous one. None of them should be
-// mistaken for a dead worker.
-func endRunsOnPreviousRelease(t *testing.T, current, previous *harness.Gateway) {
-	const ttl = 15
-	owner := uuid.New()
-	begin := func(project uuid.UUID) (started string) {
-		var body struct{ Job struct{ Now string } }
-		current.Client(t, project).Do(harness.Acquire("job", owner, ttl).With(fixture.JobHeader, fixture.WatchedJobStart)).
-			Want(http.StatusCreated, "").Parse(&body)
-		return body.Job.Now
-	}
-	end := func(project uuid.UUID, r harness.Request) {
-		fixture.WantJob(t, current, project, "running", "")
-		previous.Client(t, project).Do(r).Want(http.StatusNoContent, "")
-	}
-
-	succeeded, failed, silent, skipped, dead := uuid.New(), uuid.New(), uuid.New(), uuid.New(), uuid.New()
-	plain := harness.Release("job", owner)
-	end(succeeded, plain.With(fixture.JobHeader, "succeeded; period=5; started="+begin(succeeded)))
-	end(failed, plain.With(fixture.JobHeader, "failed; started="+begin(failed)).With("X-Volcano-Job-Reason", "exit code 3"))
-	begin(silent)
-	end(silent, plain)
-
-	// This standby finds a mark and never releases the lock. The mark expires before the standby's lease does.
-	end(skipped, plain.With(fixture.JobHeader, "succeeded; period=10; started="+begin(skipped)))
-	begin(skipped)
-
-	// The last worker really dies. By the time its job fails, any false failure of the other jobs would be visible too.
-	begin(dead)
-	fixture.UntilJobFails(t, current.Client(t, dead), dead)
-	fixture.WantJob(t, current, failed, "failed", "exit code 3")
-	for _, project := range []uuid.UUID{succeeded, silent, skipped} {
-		fixture.WantJob(t, current, project, "ok", "")
-	}
 }

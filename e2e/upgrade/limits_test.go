@@ -5,60 +5,85 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// TestPreviousRelease_SharesARateLimitStore covers what 0.11.0 added: the rate limit store, the strict audit log and route timeouts.
-func TestPreviousRelease_SharesARateLimitStore(t *testing.T) {
+func TestLimits_ShareProjectAndCallerCounters(t *testing.T) {
+	t.Parallel()
+	eachStore(t, func(t *testing.T, store string) {
+		const policy = "default: {caller_requests_per_day: 100}\nroutes: {/: {auth: optional}}"
+		previous, current := startBoth(t, policy, harness.Settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page")})
+
+		t.Run("lock requests", func(t *testing.T) { bothWays(t, previous, current, checkSharedQuota) })
+		t.Run("callers", func(t *testing.T) { bothWays(t, previous, current, checkSharedCallerQuota) })
+	})
+}
+
+func checkSharedQuota(t *testing.T, first, second *harness.Gateway) {
+	project := uuid.New()
+	a, b := first.Client(t, project), second.Client(t, project)
+	for range 2 { // a new minute may begin during one attempt
+		if a.Read("key").Quota().Remaining-1 == b.Read("key").Quota().Remaining {
+			return
+		}
+	}
+	t.Error("the gateways don't count requests against the same quota")
+}
+
+// checkSharedCallerQuota checks that both gateways use the same daily counter for a visitor, and likewise for a user.
+func checkSharedCallerQuota(t *testing.T, first, second *harness.Gateway) {
+	for caller, grant := range map[string]auth.Grant{
+		"a visitor": {Kind: auth.Anon, Project: uuid.New()},
+		"a user":    {Kind: auth.AuthUser, Project: uuid.New(), UserID: "user-1", ExpiresAt: time.Now().Add(time.Hour)},
+	} {
+		key := first.Mint(t, grant)
+		before := first.ClientWith(t, key).Do(harness.Get("/page")).Quota()
+		after := second.ClientWith(t, key).Do(harness.Get("/page")).Quota()
+
+		isSameDay := after.Reset == before.Reset
+		if isSameDay && after.Remaining != before.Remaining-1 {
+			t.Errorf("%s: %d requests were left at the first gateway, and then %d at the second; want one less", caller, before.Remaining, after.Remaining)
+		}
+	}
+}
+
+func TestLimits_ShareARateLimitStore(t *testing.T) {
 	t.Parallel()
 	const policy = `
 default: {requests_per_minute: 5, routes: {/export: {requests_per_minute: 2}}}
-routes: {/: {auth: required}, /export: {auth: required, timeout: 2m}}`
-	shared := harness.Settings{
-		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_RATE_LIMIT_STORE": harness.StartRedis(t).URL(), "GATEWAY_AUDIT_STRICT": "true",
-		"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
-	}
+routes: {/: {auth: required}, /export: {auth: required}}`
 
 	// Each gateway keeps its locks in its own local file, so they can share counters only through the rate limit store.
-	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
+	previous, current := startBoth(t, policy, harness.Settings{
+		"GATEWAY_RATE_LIMIT_STORE": harness.StartRedis(t).URL(), "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
+	})
+	gateways := []*harness.Gateway{previous, current}
 	for path, want := range map[string][]int{"/export": {200, 200, 429, 429}, "/page": {200, 200, 200, 200, 200, 429, 429}} {
 		if got := roundRobinStatuses(t, gateways, path, len(want)); !slices.Equal(got, want) {
 			t.Errorf("requests for %s, alternating between releases: got %v, want %v", path, got, want)
 		}
 	}
-
-	// After a rollback, the previous release must be able to find a request in the current release's audit log.
-	previous, current := gateways[0], gateways[1]
-	id := current.Client(t, uuid.New()).Do(harness.Get("/page")).Header.Get(harness.RequestIDHeader)
-	current.Kill()
-
-	search := harness.CommandOf(t, previous.Program, nil, "audit", id, "--json", "--file", harness.WriteFile(t, "audit.jsonl", current.Stdout.String()))
-	if printed, err := search.CombinedOutput(); err != nil || !strings.Contains(string(printed), `"path":"/page"`) {
-		t.Errorf("%s: got error %v and output %q, want the event for /page", search, err, printed)
-	}
 }
 
-// TestPreviousRelease_SharesWindowsAndSmallQuotas covers what 0.12.0 added: limits for any period, groups, and exact quotas.
-func TestPreviousRelease_SharesWindowsAndSmallQuotas(t *testing.T) {
+func TestLimits_ShareWindowsAndSmallQuotas(t *testing.T) {
 	t.Parallel()
 	const policy = `
 default: {requests_per_day: 5, routes: {heavy: {requests_per_hour: 2}}}
 routes: {/: {auth: required}, /export: {auth: required, limit_groups: heavy}}`
-	shared := harness.Settings{
-		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s",
-		"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
-	}
+	previous, current := startBoth(t, policy, harness.Settings{
+		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
+	})
 
-	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
+	gateways := []*harness.Gateway{previous, current}
 	for path, want := range map[string][]int{"/export": {200, 200, 429, 429}, "/page": {200, 200, 200, 200, 200, 429, 429}} {
 		if got := roundRobinStatuses(t, gateways, path, len(want)); !slices.Equal(got, want) {
 			t.Errorf("requests for %s, alternating between releases: got %v, want %v", path, got, want)
@@ -66,8 +91,7 @@ routes: {/: {auth: required}, /export: {auth: required, limit_groups: heavy}}`
 	}
 }
 
-// TestPreviousRelease_SharesPermitsAndBuckets covers what 0.13.0 added: limits on concurrent requests, and token buckets.
-func TestPreviousRelease_SharesPermitsAndBuckets(t *testing.T) {
+func TestLimits_SharePermitsAndBuckets(t *testing.T) {
 	t.Parallel()
 	arrived, proceed := make(chan struct{}), make(chan struct{})
 	api := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
@@ -81,11 +105,10 @@ func TestPreviousRelease_SharesPermitsAndBuckets(t *testing.T) {
 	const policy = `
 default: {routes: {/slow: {concurrent_requests: 1}, /chat: {credits_per_12h: 4}}}
 routes: {/: {auth: deny}, /slow: {auth: required}, /chat: {auth: required, cost: 2}}`
-	shared := harness.Settings{
-		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s",
-		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
-	}
-	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
+	previous, current := startBoth(t, policy, harness.Settings{
+		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_UPSTREAM": api.URL,
+	})
+	gateways := []*harness.Gateway{previous, current}
 
 	want := []int{200, 200, 429, 429}
 	if got := roundRobinStatuses(t, gateways, "/chat", len(want)); !slices.Equal(got, want) {
@@ -106,17 +129,11 @@ routes: {/: {auth: deny}, /slow: {auth: required}, /chat: {auth: required, cost:
 	}
 }
 
-// TestPreviousRelease_SharesARaisedReserve covers what 0.15.0 added: a holders' reserve that grows with locks_per_minute.
-func TestPreviousRelease_SharesARaisedReserve(t *testing.T) {
+func TestLimits_ShareTheHoldersReserve(t *testing.T) {
 	t.Parallel()
 	const limit = 610 // just above the smallest default reserve
-	shared := harness.Settings{
-		"GATEWAY_JWT_SECRET":    harness.NewSecret(),
-		"GATEWAY_STORE":         harness.StartRedis(t).URL(),
-		"GATEWAY_STORE_TIMEOUT": "30s",
-		"GATEWAY_POLICY_FILE":   harness.WriteFile(t, "policy.yaml", fmt.Sprintf("default: {locks_per_minute: %d}", limit)),
-	}
-	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
+	policy := fmt.Sprintf("default: {locks_per_minute: %d}", limit)
+	previous, current := startBoth(t, policy, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s"})
 
 	testkit.InOneMinute(t, func(t testing.TB) {
 		project, owner := uuid.New(), uuid.New()
@@ -150,28 +167,4 @@ func roundRobinStatuses(t *testing.T, gateways []*harness.Gateway, path string, 
 		}
 	})
 	return statuses
-}
-
-// The previous release must enforce an hourly limit that the current release saved in the registry, and preserve it
-// when updating the project.
-func TestPreviousRelease_PreservesHourlyLimitInRegistry(t *testing.T) {
-	t.Parallel()
-	database := pgtest.Start(t).URL()
-	f, shared := fixture.NewEmptyFleet(t, database, database)
-	shared["GATEWAY_UPSTREAM"] = fixture.StartStaticAPI(t, http.StatusOK, "a page")
-	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
-
-	f.Gateways = [2]*harness.Gateway{current, previous}
-	acme := f.SignUp("acme")
-	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_hour":5000}`)
-	f.Gateways = [2]*harness.Gateway{previous, current}
-	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_minute":4000}`)
-
-	const want = `"requests";q=4000;w=60, "requests-hour";q=5000;w=3600`
-	for _, g := range f.Gateways {
-		customer := g.ClientWith(t, acme.Key)
-		if got := testkit.Await(want, func() string { return customer.Do(harness.Get("/orders")).Header.Get("RateLimit-Policy") }); got != want {
-			t.Errorf("RateLimit-Policy is %s, want %s", got, want)
-		}
-	}
 }

@@ -13,13 +13,12 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// TestPreviousRelease_SharesThePassLimit covers what 0.20.0 added: a forwarding loop stops after ten passes in
-// total, so each release has to count the other's marks.
-func TestPreviousRelease_SharesThePassLimit(t *testing.T) {
+// A forwarding loop stops after ten passes in total, so each release has to count the other's marks.
+func TestLoop_CountsPassesThroughBothReleases(t *testing.T) {
 	t.Parallel()
 	address := redistest.FreeAddr(t)
-	secret := harness.NewSecret()
-	previous := harness.StartPrevious(t, harness.Settings{"GATEWAY_JWT_SECRET": secret, "GATEWAY_UPSTREAM": "http://" + address})
+	shared := sharedSettings(t, "", harness.Settings{"GATEWAY_UPSTREAM": "http://" + address, "GATEWAY_PROXY_AUTH": "optional"})
+	previous := harness.StartPrevious(t, shared)
 
 	var rounds atomic.Int64
 	relay := httptest.NewServer(&httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
@@ -27,7 +26,9 @@ func TestPreviousRelease_SharesThePassLimit(t *testing.T) {
 		r.SetURL(&url.URL{Scheme: "http", Host: strings.TrimPrefix(previous.URL, "http://")})
 	}})
 	t.Cleanup(relay.Close)
-	current := harness.Start(t, harness.Settings{"GATEWAY_JWT_SECRET": secret, "GATEWAY_UPSTREAM": relay.URL, "GATEWAY_ADDR": address})
+	shared["GATEWAY_UPSTREAM"] = relay.URL
+	shared["GATEWAY_ADDR"] = address
+	current := harness.Start(t, shared)
 
 	for name, first := range map[string]*harness.Gateway{"previous": previous, "current": current} {
 		got := first.ClientWith(t, "").Do(harness.Get("/page"))

@@ -15,11 +15,11 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-func TestPreviousRelease_SharesARegistry(t *testing.T) {
+func TestRegistry_IsShared(t *testing.T) {
 	t.Parallel()
 	database := pgtest.Start(t).URL()
 	f, shared := fixture.NewEmptyFleet(t, database, database)
-	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
+	previous, current := startBoth(t, "", shared)
 
 	f.Gateways = [2]*harness.Gateway{previous, current}
 	acme := f.SignUp("acme")
@@ -28,14 +28,14 @@ func TestPreviousRelease_SharesARegistry(t *testing.T) {
 
 	f.Gateways = [2]*harness.Gateway{current, previous}
 	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"name":"株式会社\u3000acme"}`)
-	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_day":"unlimited"}`) // 0.15.0 can read this limit only in numeric form
+	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_day":"unlimited"}`)
 	checkKeyInvalidation(t, f, "new")
 	wantPaidPlan(t, f, "株式会社\u3000acme", acme)
 	f.UntilNoProblem()
 }
 
 // Only one gateway can open a local file at a time, so this test does an upgrade followed by a rollback.
-func TestPreviousRelease_SharesARegistryFile(t *testing.T) {
+func TestRegistry_FileSurvivesAnUpgradeAndARollback(t *testing.T) {
 	t.Parallel()
 	f, shared := fixture.NewEmptyFleet(t, harness.BoltURL(t), harness.BoltURL(t))
 	run := func(startGateway harness.Starter, do func()) {
@@ -63,7 +63,7 @@ func TestPreviousRelease_SharesARegistryFile(t *testing.T) {
 	})
 }
 
-func TestPreviousRelease_SharesReceiptsAndAnAcceptedLoss(t *testing.T) {
+func TestRegistry_SharesReceiptsAndAnAcceptedLoss(t *testing.T) {
 	t.Parallel()
 	cases := harness.Together(t)
 	defer cases.Wait()
@@ -95,6 +95,30 @@ func TestPreviousRelease_SharesReceiptsAndAnAcceptedLoss(t *testing.T) {
 			f.Change(http.MethodPost, "/registry/accept", "")
 			f.UntilNoProblem()
 		})
+	}
+}
+
+// The previous release must enforce an hourly limit that the current release saved in the registry, and preserve it
+// when updating the project.
+func TestRegistry_PreviousReleasePreservesAnHourlyLimit(t *testing.T) {
+	t.Parallel()
+	database := pgtest.Start(t).URL()
+	f, shared := fixture.NewEmptyFleet(t, database, database)
+	shared["GATEWAY_UPSTREAM"] = fixture.StartStaticAPI(t, http.StatusOK, "a page")
+	previous, current := startBoth(t, "", shared)
+
+	f.Gateways = [2]*harness.Gateway{current, previous}
+	acme := f.SignUp("acme")
+	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_hour":5000}`)
+	f.Gateways = [2]*harness.Gateway{previous, current}
+	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_minute":4000}`)
+
+	const want = `"requests";q=4000;w=60, "requests-hour";q=5000;w=3600`
+	for _, g := range f.Gateways {
+		customer := g.ClientWith(t, acme.Key)
+		if got := testkit.Await(want, func() string { return customer.Do(harness.Get("/orders")).Header.Get("RateLimit-Policy") }); got != want {
+			t.Errorf("RateLimit-Policy is %s, want %s", got, want)
+		}
 	}
 }
 

@@ -19,15 +19,34 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
+func TestStatus_ListsGatewaysOfBothReleases(t *testing.T) {
+	t.Parallel()
+	eachStore(t, func(t *testing.T, store string) {
+		previous, current := startBoth(t, "", harness.Settings{"GATEWAY_STORE": store})
+		checkGatewayList(t, previous, current)
+	})
+}
+
+func checkGatewayList(t *testing.T, gateways ...*harness.Gateway) {
+	for _, g := range gateways {
+		testkit.Eventually(t, "a gateway lists every gateway, with none marked silent", func() bool {
+			var listed []struct{ Silent bool }
+			_, body := g.AdminGet("/gateways")
+			err := json.Unmarshal([]byte(body), &listed)
+			return err == nil && len(listed) == len(gateways) && !strings.Contains(body, `"silent":true`)
+		})
+	}
+}
+
 func TestStatus_ShowsEachProblemOnceAcrossReleases(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	broken := fixture.StartStaticAPI(t, http.StatusInternalServerError, "")
-	policy := "routes: {/search: {}, /billing: {}, /orders: {}}\n" +
+	policy := "routes: {/search: {auth: required}, /billing: {auth: required}, /orders: {auth: required}}\n" +
 		"issuers: {login: {audience: api, project_claim: tid, jwks_url: '" + broken + "'}}\n"
 	store := harness.StartRedis(t).URL()
 	given := func() harness.Settings {
-		return harness.Settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": broken, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy)}
+		return sharedSettings(t, policy, harness.Settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": broken})
 	}
 	old, current := harness.StartPrevious(t, given()), harness.Start(t, given())
 	project := uuid.New()
@@ -97,12 +116,9 @@ func TestStatus_PreviousReleaseHasTheSameDigests(t *testing.T) {
 	t.Parallel()
 	_, publicKeys := fixture.NewKeySet(t)
 	policy := fmt.Sprintf("projects: {%s: {revoked_keys: [leaked]}, %s: {suspended: fully}}", uuid.New(), uuid.New())
-	previous := harness.StartPrevious(t, harness.Settings{
-		"GATEWAY_STORE":       harness.StartRedis(t).URL(),
-		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
-		"GATEWAY_JWKS_FILE":   harness.WriteFile(t, "jwks.json", publicKeys),
+	_, current := startBoth(t, policy, harness.Settings{
+		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_JWKS_FILE": harness.WriteFile(t, "jwks.json", publicKeys),
 	})
-	current := harness.Start(t, previous.Settings)
 
 	var rows []fleet.Gateway
 	testkit.Eventually(t, "both gateways are listed", func() bool {
@@ -116,5 +132,19 @@ func TestStatus_PreviousReleaseHasTheSameDigests(t *testing.T) {
 	}
 	if a, b := rows[0].KeysDigest, rows[1].KeysDigest; a == "" || a != b {
 		t.Errorf("the signing key digests are %q and %q, want them equal and nonempty", a, b)
+	}
+}
+
+func TestStatus_ShowsAConflictThatTheOtherReleaseFound(t *testing.T) {
+	t.Parallel()
+	for name, start := range map[string]struct{ finder, other harness.Starter }{
+		"previous finds": {finder: harness.StartPrevious, other: harness.Start},
+		"current finds":  {finder: harness.Start, other: harness.StartPrevious},
+	} {
+		t.Run(name, func(t *testing.T) {
+			finder, other := fixture.CauseConflict(t, start.finder, start.other)
+			other.UntilAdmin(t, "/notices", "recovery_conflicts")
+			other.WantAdmin("/notices", http.StatusOK, fmt.Sprintf("-%d.", finder.Process.PID)) // the end of the finder's name
+		})
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
-	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
 const fenceHeader = "X-Volcano-Fence"
@@ -20,36 +19,22 @@ const fenceHeader = "X-Volcano-Fence"
 const lockedRoutes = `
 routes:
   /: {auth: deny}
-  /jobs/{id}/*: {auth: service_role, lock: "job:{id}"}
+  /jobs/{id}/*: {auth: service_role, lock: "job:{id}", buffer_body: false}
 `
 
-// TestPreviousRelease_SharesLockedRoutes covers a route's lock field, which 0.22.0 added. Each release must enforce it
-// for leases that the other one grants and ends, and the other one must be able to look up the refusals.
-func TestPreviousRelease_SharesLockedRoutes(t *testing.T) {
+// Each release must enforce a route's lock for leases that the other one grants and ends, and the other one must be able
+// to look up the refusals.
+func TestLocks_ProtectRoutesAcrossReleases(t *testing.T) {
 	t.Parallel()
-	for kind, store := range map[string]func(*testing.T) string{
-		"redis":    func(t *testing.T) string { return harness.StartRedis(t).URL() },
-		"postgres": func(t *testing.T) string { return pgtest.Start(t).URL() },
-	} {
-		t.Run(kind, func(t *testing.T) {
-			t.Parallel()
-			api := startUploadAPI(t)
-			shared := harness.Settings{
-				"GATEWAY_JWT_SECRET":  harness.NewSecret(),
-				"GATEWAY_STORE":       store(t),
-				"GATEWAY_UPSTREAM":    api.url,
-				"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", lockedRoutes),
-			}
-			previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
+	eachStore(t, func(t *testing.T, store string) {
+		api := startUploadAPI(t)
+		previous, current := startBoth(t, lockedRoutes, harness.Settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.url})
 
-			for name, pair := range map[string][2]*harness.Gateway{"previous forwards": {previous, current}, "current forwards": {current, previous}} {
-				t.Run(name, func(t *testing.T) {
-					checkLockedRoute(t, pair[0], pair[1])
-					checkAbortedUpload(t, api, pair[0], pair[1])
-				})
-			}
+		bothWays(t, previous, current, func(t *testing.T, forwarder, granter *harness.Gateway) {
+			checkLockedRoute(t, forwarder, granter)
+			checkAbortedUpload(t, api, forwarder, granter)
 		})
-	}
+	})
 }
 
 // uploadAPI is an upstream that reports the progress of each POST request.

@@ -26,11 +26,11 @@ func adopt(t *testing.T, f *fixture.RegistryFleet, project uuid.UUID, key string
 	return s
 }
 
-func TestPreviousRelease_SharesAdoptedKeys(t *testing.T) {
+func TestRegistry_SharesAdoptedKeys(t *testing.T) {
 	t.Parallel()
 	database := pgtest.Start(t).URL()
 	f, shared := fixture.NewEmptyFleet(t, database, database)
-	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
+	previous, current := startBoth(t, "", shared)
 
 	f.Gateways = [2]*harness.Gateway{current, current}
 	adoptOne := func() fixture.Customer { return adopt(t, f, uuid.New(), rand.Text()) }
@@ -74,7 +74,7 @@ func TestPreviousRelease_SharesAdoptedKeys(t *testing.T) {
 
 // Once a project is renamed, an import can find it only by the UUID derived from its original name. Both releases must
 // derive the same UUID.
-func TestPreviousRelease_ImportsIntoTheSameProject(t *testing.T) {
+func TestRegistry_BothReleasesImportIntoTheSameProject(t *testing.T) {
 	t.Parallel()
 	f, given := fixture.NewEmptyFleet(t, harness.BoltURL(t), harness.BoltURL(t))
 	previous := harness.StartPrevious(t, given)
