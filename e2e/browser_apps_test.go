@@ -142,8 +142,10 @@ func TestBrowserApps_RequestIDExplainsEachRefusal(t *testing.T) {
 			if status, page := reader.AdminGet("/requests/" + id); status != http.StatusOK || !fixture.ContainsAll(page, words) {
 				t.Errorf("the console of %s returned status %d for %v, want 200 and %q:\n%s", name, status, r, words, page)
 			}
-			if got := harness.Call(t, nil, "", "audit", id, "--admin", reader.AdminURL); got.Code != 0 || !fixture.ContainsAll(got.Stdout, words) {
-				t.Errorf("gateway audit against %s for %v: got %+v, want %q", name, r, got, words)
+
+			got, err := harness.CommandOf(t, reader.Program, nil, "audit", id, "--admin", reader.AdminURL).Output()
+			if err != nil || !fixture.ContainsAll(string(got), words) {
+				t.Errorf("gateway audit of %s for %v: got %s (error: %v), want %q", name, r, got, err, words)
 			}
 		}
 	}

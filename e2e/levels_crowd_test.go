@@ -23,7 +23,7 @@ const (
 
 	// The minimum fraction of its permits that a crowd must keep in use.
 	minPermitUse        = 0.7
-	minPermitUseOnRedis = 0.9 // with one gateway, where 0.13.0 reaches about 0.7
+	minPermitUseOnRedis = 0.9 // with one gateway
 )
 
 // batchJob is a customer whose clients each send one request after another.

@@ -43,7 +43,7 @@ func TestCommands_FitTheTerminal(t *testing.T) {
 	for _, command := range []struct {
 		environ          harness.Settings
 		line             string
-		onScreen, inPipe string // inPipe is the output of 0.16.0, with runs of spaces collapsed
+		onScreen, inPipe string // with runs of spaces collapsed
 	}{
 		{admin, "audit --since 1h", longPath, "ARRIVED (UTC) REQUEST ID GATEWAY PROJECT OPERATION LOCK OR PATH CALLER TIME TO HEADERS STATUS RESULT"},
 		{admin, "audit " + lostID, "Refused. The lease was force-released", "409 refused: doesn't own the lock"},

@@ -86,7 +86,7 @@ func (l *scopeLimits) setEffective(windows []Window) {
 func (w Window) restricts() bool { return !w.isLifted() }
 
 // isRouteMinute reports whether w is a route's requests_per_minute. This limit is parsed and inherited like a window,
-// but it's counted differently, because its counter must stay where older gateways expect to find it.
+// but it's counted differently, because it has its own stored format: see ratelimit.AsCaller.
 func (w Window) isRouteMinute() bool {
 	return w.AuditName() == limitdef.RoutePerMinute && !w.IsOfGroup()
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // TestCompareRules prints the cost of forwarding with 100 routes that require a role, a project and a permission. The
-// baseline is 100 routes that only require a credential, which the -against binary can serve too.
+// baseline is 100 routes that only require a credential, served by the -against binary if one is given.
 func TestCompareRules(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
