@@ -51,6 +51,7 @@ func TestCallerDailyLimit_IsSharedAcrossGatewaysAndAffectsOnlyThatCaller(t *test
 		shared := harness.Settings{
 			"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": url, "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
 			"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "default: {caller_requests_per_day: 5}\nroutes: {/pay: {billable: false}}"),
+			"GATEWAY_PROXY_AUTH":  "optional", // admits the visitors' anon key
 		}
 		project := uuid.New()
 		gateways := []*harness.Gateway{harness.Start(t, shared)}

@@ -28,7 +28,7 @@ func TestConsole_ShowsTraffic(t *testing.T) {
 	t.Cleanup(api.Close)
 	shop := uuid.New()
 	g := harness.Start(t, harness.Settings{
-		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required", "GATEWAY_AUDIT_FORWARDED": "all",
+		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all",
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("projects: {%s: {name: the-shop}}", shop)),
 	})
 

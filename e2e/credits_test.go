@@ -53,7 +53,7 @@ func TestCredits_HangingRouteIsReportedAndNotBilled(t *testing.T) {
 
 	const capacity = 4
 	g := harness.Start(t, harness.Settings{
-		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_CAPACITY": fmt.Sprint(capacity), "GATEWAY_PROXY_AUTH": "required",
+		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_CAPACITY": fmt.Sprint(capacity),
 		"GATEWAY_UPSTREAM_TIMEOUT": "10m", // so only client disconnects, not timeouts, can reveal the problem
 		"GATEWAY_POLICY_FILE":      harness.WriteFile(t, "policy.yaml", "routes: {/: {cost: 0}, /scrape: {cost: 5}}"),
 	})

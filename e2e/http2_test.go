@@ -95,6 +95,7 @@ func TestHTTP2_RenewalSucceedsWhileUploadsFillMemory(t *testing.T) {
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_HTTP2": "true", "GATEWAY_TRUSTED_PROXIES": "127.0.0.1/32",
 		"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_UPSTREAM_MAX_UPLOADS": "1", "GATEWAY_UPSTREAM_TIMEOUT": "10m",
+		"GATEWAY_PROXY_AUTH": "optional",
 	})
 	holder, token := g.Client(t, uuid.New()), uuid.New()
 	holder.Acquire("key", token, 600).Granted(http.StatusCreated)
@@ -164,7 +165,7 @@ func TestHTTP2_SoleGatewayServesLocksOnNewConnectionsDuringShutdown(t *testing.T
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_HTTP2": "true", "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_SHUTDOWN_TIMEOUT": "10m",
-		"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_UPSTREAM_TIMEOUT": "10m",
+		"GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_UPSTREAM_TIMEOUT": "10m",
 	})
 	holder, token := g.Client(t, uuid.New()), uuid.New()
 	holder.Acquire("key", token, 600).Granted(http.StatusCreated)
@@ -213,7 +214,7 @@ func TestHTTP2_SevenTabsWithEventStreams(t *testing.T) {
 		}
 	}))
 	t.Cleanup(api.Close)
-	g := fixture.StartHTTP2WithTLS(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL})
+	g := fixture.StartHTTP2WithTLS(t, harness.Settings{"GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": api.URL})
 
 	trustAnyCertificate := chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
 		_, err := chromedp.Call(ctx, security.SetIgnoreCertificateErrors, security.SetIgnoreCertificateErrorsParams{Ignore: true})

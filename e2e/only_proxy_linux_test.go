@@ -53,7 +53,7 @@ func newTCPEdge(t *testing.T) *tcpEdge {
 	e := &tcpEdge{t: t, project: uuid.New(), port80: redistest.FreeAddr(t), store: harness.StartRedis(t)}
 	pair := certtest.Valid(t)
 	shared := harness.Settings{
-		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": e.store.URL(), "GATEWAY_UPSTREAM": api.URL,
+		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": e.store.URL(), "GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": api.URL,
 		"GATEWAY_TLS_CERT": harness.WriteFile(t, "tls.crt", pair.Cert), "GATEWAY_TLS_KEY": harness.WriteFile(t, "tls.key", pair.Key),
 		"GATEWAY_POLICY_FILE": fixture.Unlimited(t, e.project),
 	}

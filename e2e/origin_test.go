@@ -26,7 +26,7 @@ func TestBrowser_CallsAPIFromAnotherOrigin(t *testing.T) {
 	t.Cleanup(site.Close)
 	limited := uuid.New()
 	g := harness.Start(t, harness.Settings{
-		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all",
+		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_PROXY_PREFLIGHT": "forward",
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
 			"routes: {/: {auth: {roles: [anon]}}}\nunlisted_projects: allow\nprojects: {%s: {requests_per_minute: 1}}", limited)),
 	})

@@ -124,7 +124,7 @@ func takeRejectedRequest(t *testing.T, b browser, project uuid.UUID) {
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
 	policy := harness.WriteFile(t, "policy.yaml", "unlisted_projects: allow\nprojects:\n  "+project.String()+":\n    name: billing\n    requests_per_minute: 2\n")
-	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required", "GATEWAY_POLICY_FILE": policy})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": policy})
 	web := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_web"}))
 
 	for range 5 { // enough even if a new minute begins

@@ -81,7 +81,7 @@ func TestSDKs_OpenAIStreamSurvivesTokenExpiry(t *testing.T) {
 	}))
 	t.Cleanup(model.Close)
 
-	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": model.URL, "GATEWAY_PROXY_AUTH": "required"})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": model.URL})
 	openai := startSDK(t, g, "openai")
 	token := g.Mint(t, auth.Grant{Kind: auth.AuthUser, Project: uuid.New(), ExpiresAt: time.Now().Add(10 * time.Second)})
 	openai.call(token)

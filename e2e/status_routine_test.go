@@ -57,8 +57,8 @@ func TestStatus_DetectsFailingCrossOriginRequests(t *testing.T) {
 			}))
 			t.Cleanup(api.Close)
 
-			g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required"})
-			key := g.Mint(t, auth.Grant{Kind: auth.Anon, Project: uuid.New()})
+			g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_PREFLIGHT": "forward"})
+			key := g.Mint(t, auth.Grant{Kind: auth.AuthUser, Project: uuid.New(), UserID: "ada", ExpiresAt: time.Now().Add(time.Hour)})
 			site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 				fmt.Fprintf(w, `<!doctype html><script>setInterval(() => fetch(%q, {headers: {Authorization: "Bearer %s"}}).catch(() => {}), 500)</script>`,
 					g.URL+"/orders", key)

@@ -38,7 +38,7 @@ type shop struct {
 const shopPolicy = `
 plans: {a: {%s}, b: {%s}}
 routes:
-  /: {auth: required}
+  /: {auth: {roles: [service_role, authenticated, anon]}}
   /admin: {auth: service_role}
   /public: {auth: optional, %s}
 unlisted_projects: allow

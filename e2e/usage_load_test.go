@@ -161,7 +161,7 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 	limited := uuid.New()
 	clients := countingClients{counts: map[uuid.UUID]*meter.Counts{limited: {}, uuid.New(): {}, uuid.New(): {}}}
 	s := harness.Settings{
-		"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "2s", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required",
+		"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "2s", "GATEWAY_UPSTREAM": api.URL,
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
 			"unlisted_projects: allow\nprojects: {%s: {requests_per_minute: 500, locks_per_minute: 100}}", limited)),
 

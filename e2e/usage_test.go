@@ -24,7 +24,7 @@ func TestUsage_SurvivesRestartsAndStoreCopies(t *testing.T) {
 	testkit.AvoidMidnight(time.Minute)
 	project, from := uuid.New(), harness.BoltURL(t)
 	s := harness.Settings{
-		"GATEWAY_STORE": from, "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"), "GATEWAY_PROXY_AUTH": "required",
+		"GATEWAY_STORE": from, "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
 			"unlisted_projects: allow\nprojects: {%s: {name: billing, requests_per_day: 3}}", project)),
 	}

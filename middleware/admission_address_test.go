@@ -22,7 +22,7 @@ func drawAddressRoutes(random *rand.Rand) (routes []addressRoute, policy string)
 	policy = "default: {caller_requests_per_minute: " + draw(random, "2", "1000") + "}\nroutes:\n"
 	var r addressRoute
 	for _, r.path = range []string{"/", "/a", "/a/b"} {
-		r.auth = draw(random, "off", "optional", "required")
+		r.auth = draw(random, "off", "optional", "{roles: [service_role, anon]}")
 		field := ""
 		switch limit := random.IntN(7); {
 		case limit == 0:

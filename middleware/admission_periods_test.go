@@ -10,10 +10,10 @@ import (
 
 const windowRoutes = `
 routes:
-  /a: {auth: required}
+  /a: {auth: optional}
   /open: {auth: off}
-  /export: {auth: required, limit_groups: heavy}
-  /report: {auth: required, limit_groups: heavy, billable: false}`
+  /export: {auth: optional, limit_groups: heavy}
+  /report: {auth: optional, limit_groups: heavy, billable: false}`
 
 // want checks a reply's status and headers, which are given as name-value pairs.
 func (got reply) want(t *testing.T, status int, headers ...string) {

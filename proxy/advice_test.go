@@ -70,5 +70,5 @@ func TestAdvice_EmptyTokenMessageAsksForAnyProjectCredential(t *testing.T) {
 	if got := g.get("/a", "Authorization: Bearer").problem().Text; !strings.Contains(got, "your API key or access token") {
 		t.Errorf("an empty token: got %q, want advice to send a credential of the project", got)
 	}
-	g.get("/a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon})).want(t, "a public key", "api /a")
+	g.get("/a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.AuthUser, UserID: "u"})).want(t, "an access token", "api /a")
 }

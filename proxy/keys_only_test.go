@@ -28,8 +28,8 @@ func TestKeyOnly_LeavesAuthorizationToTheAPI(t *testing.T) {
 routes:
   /: {auth: required, key_header: X-Key, key_query: key, key_only: true}
   /optional: {auth: optional, key_query: key, key_only: true}`, project)
-	key := newCredential(t, auth.Grant{Kind: auth.Anon, KeyID: "k"})
-	revoked := newCredential(t, auth.Grant{Kind: auth.Anon, Project: project, KeyID: "old"})
+	key := newCredential(t, auth.Grant{Kind: auth.ServiceRole, KeyID: "k"})
+	revoked := newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "old"})
 	other := newCredential(t, auth.Grant{Kind: auth.ServiceRole, KeyID: "other"})
 	valid := "Authorization: Bearer " + other
 
@@ -62,7 +62,7 @@ routes:
 
 func TestKeyOnly_AppliesToQueuedRequests(t *testing.T) {
 	t.Parallel()
-	credential := newCredential(t, auth.Grant{Kind: auth.Anon, KeyID: "k"})
+	credential := newCredential(t, auth.Grant{Kind: auth.ServiceRole, KeyID: "k"})
 	key := "X-Key: " + credential
 	const own = "Authorization: Bearer own"
 
@@ -96,7 +96,7 @@ func TestKeyOnly_EndsOnlyAffectedStreams(t *testing.T) {
 	t.Parallel()
 	upstream, _ := startWebSocketUpstream(t)
 	g, project := startGateway(t, upstream), uuid.New()
-	key := newCredential(t, auth.Grant{Kind: auth.Anon, Project: project, KeyID: "k"})
+	key := newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "k"})
 	closeFrame := func(reason string) string { return fmt.Sprintf("\x88%c\x03\xf0%s", 2+len(reason), reason) }
 
 	g.setPolicy(keyOnlyPolicy, "required", false)

@@ -43,3 +43,36 @@ func TestPreflight_ResponseKeepsOnlyWhatABrowserNeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestPreflight_IsRefusedUnlessItsRequestIsPublic(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startUpstream(t, func(http.ResponseWriter, *http.Request) {}), func(s *configs.Settings) {
+		s.ProxyAuth, s.ProxyPreflight = "", "" // the defaults
+	})
+	g.setPolicy(`routes:
+  /: {api_ignores_method_field: true}
+  GET /posts/*: {auth: off}
+  /optional: {auth: optional}
+  /web: {auth: {roles: [anon]}}
+  /forward: {preflight: forward}`)
+
+	for _, c := range []struct {
+		method, path string
+		want         int
+	}{
+		{method: "DELETE", path: "/delete.php", want: http.StatusUnauthorized},
+		{method: "GET", path: "/web", want: http.StatusUnauthorized},
+		{method: "DELETE", path: "/posts/7", want: http.StatusUnauthorized},
+		{method: "GET", path: "/posts/7", want: http.StatusOK},
+		{method: "DELETE", path: "/optional", want: http.StatusOK},
+		{method: "DELETE", path: "/forward", want: http.StatusOK},
+	} {
+		got := g.do(requestText("OPTIONS "+c.path, "Origin: http://app.test", "Access-Control-Request-Method: "+c.method))
+		if got.StatusCode != c.want {
+			t.Errorf("preflight for %s %s: got status %d, want %d", c.method, c.path, got.StatusCode, c.want)
+		}
+		if c.want == http.StatusUnauthorized && !strings.Contains(got.body, "set 'cors'") {
+			t.Errorf("preflight for %s %s: got %s, want advice to set cors", c.method, c.path, got.body)
+		}
+	}
+}

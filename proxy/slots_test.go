@@ -178,7 +178,8 @@ func (g *busyGateway) queue(request string) *client {
 func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
-	key := requestText("GET /a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon, Project: project, KeyID: "k"}))
+	key := requestText("GET /a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "k"}))
+	anon := requestText("GET /a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon}))
 	user := requestText("GET /a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.AuthUser, UserID: "u"}))
 	inQuery := requestText("GET /a?apikey="+newCredential(t, auth.Grant{Kind: auth.Anon, Project: project, KeyID: "k"}), "Accept: text/event-stream")
 	preflight := requestText("OPTIONS /a", "Origin: http://app.test", "Access-Control-Request-Method: GET")
@@ -205,6 +206,7 @@ func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 		"expired":               {request: user, before: required, after: required, elapsed: 2 * time.Hour, status: 200},
 		"route closed":          {request: key, before: "{}", after: "routes: {/a: {auth: deny}}", status: 403, text: "closed"},
 		"credential now needed": {request: requestText("GET /a"), before: "{}", after: required, status: 401, text: "missing"},
+		"anon key now refused":  {request: anon, before: "{}", after: required, status: 403, text: "An anon key is public"},
 		"credential now checked": {
 			request: key, before: "routes: {/a: {auth: off}}", after: required,
 			status: 401, text: "while the request was waiting",

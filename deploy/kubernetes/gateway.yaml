@@ -44,8 +44,6 @@ spec:
             - name: GATEWAY_STORE
               valueFrom:
                 secretKeyRef: {name: gateway-keys, key: store-url}
-            # If you forward requests to an API, uncomment this. Otherwise a route that omits auth is public.
-            # - {name: GATEWAY_PROXY_AUTH, value: required}
             # To keep customers and their keys in a registry, see docs/registry.md.
             # - {name: GATEWAY_REGISTRY, valueFrom: {secretKeyRef: {name: gateway-keys, key: registry-url}}}
             # - {name: GATEWAY_REGISTRY_MANAGERS, value: 3d1f7b64-52c0-4e8a-b7d9-6a2e90c4f513}

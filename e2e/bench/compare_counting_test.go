@@ -40,6 +40,7 @@ func newCountingBench(t *testing.T) countingBench {
 	b.upstream = measured(fixture.StartNginx(t, `location / { return 200 "`+kibibyte+`"; }`, ""))
 	b.shared = harness.Settings{
 		"GATEWAY_UPSTREAM":   "http://" + b.upstream.address,
+		"GATEWAY_PROXY_AUTH": "optional",
 		"GATEWAY_JWT_SECRET": harness.NewSecret(),
 		"GATEWAY_AUDIT_LOG":  os.DevNull,
 	}

@@ -28,7 +28,7 @@ func TestCompareHTTP2(t *testing.T) {
 	}))
 	t.Cleanup(api.Close)
 	startWith := func(path, http2 string) server {
-		return startMeasured(t, path, harness.Settings{"GATEWAY_HTTP2": http2, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_LOG": os.DevNull})
+		return startMeasured(t, path, harness.Settings{"GATEWAY_HTTP2": http2, "GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_LOG": os.DevNull})
 	}
 
 	http1 := &http.Transport{MaxIdleConnsPerHost: 64}

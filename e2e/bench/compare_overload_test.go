@@ -59,7 +59,7 @@ func TestCompareOverload(t *testing.T) {
 // the API's capacity.
 func (s overloadScenario) deliveredShare(t *testing.T, path string) float64 {
 	c := newLoadClient(t, startMeasured(t, path, harness.Settings{
-		"GATEWAY_UPSTREAM": s.startAPI(t), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
+		"GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": s.startAPI(t), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
 		"GATEWAY_UPSTREAM_CAPACITY": fmt.Sprint(s.workers * 3 / 2), // as the manual advises
 	}))
 

@@ -27,7 +27,7 @@ func newVisitorBench(t *testing.T) countingBench {
 }
 
 func (b countingBench) startWithLimits(path, limits string) server {
-	return b.startWithPolicy(path, "default: {when_store_unavailable: refuse, "+limits+"}\nroutes: {/: {auth: required}}")
+	return b.startWithPolicy(path, "default: {when_store_unavailable: refuse, "+limits+"}\nroutes: {/: {auth: optional}}")
 }
 
 func compareRateLimitVersions(t *testing.T) {

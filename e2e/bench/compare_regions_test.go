@@ -28,7 +28,7 @@ default:
   requests_per_minute: 1000
   caller_requests_per_minute: 1000
   routes: {/limited: {requests_per_minute: 1000}}
-routes: {/limited: {auth: required}}
+routes: {/limited: {auth: optional}}
 `
 )
 

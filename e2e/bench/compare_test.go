@@ -73,7 +73,7 @@ func TestCompareWithNginx(t *testing.T) {
 		location / { return 200 "`+kibibyte+`"; }
 		location /ok { return 200 "ok"; }
 		location /large { }`, "")
-	shared := harness.Settings{"GATEWAY_UPSTREAM": "http://" + upstream.Address, "GATEWAY_JWT_SECRET": harness.NewSecret()}
+	shared := harness.Settings{"GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": "http://" + upstream.Address, "GATEWAY_JWT_SECRET": harness.NewSecret()}
 	startGateway := func(path string) func(t *testing.T) server {
 		return func(t *testing.T) server { return startMeasured(t, path, shared) }
 	}

@@ -86,6 +86,7 @@ func memoryPerConnection(t *testing.T, g *harness.Gateway) float64 {
 func memoryPerForwardedRequest(t *testing.T) float64 {
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_UPSTREAM":           fixture.StartSilentAPI(t),
+		"GATEWAY_PROXY_AUTH":         "optional",
 		"GATEWAY_UPSTREAM_MAX_CONNS": strconv.Itoa(2 * sizingSamples),
 	})
 	before := peakMemory(t, g)

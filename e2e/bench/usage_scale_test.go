@@ -39,7 +39,7 @@ func TestScale_UsageOfManyCallers(t *testing.T) {
 	callers := sized[int64](120_000, 1_000_000) // each gateway gets more than the 50,000 that it keeps in memory
 	redis := redistest.Start(t, "--maxmemory", "30mb", "--maxmemory-policy", "volatile-lru", "--appendonly", "no")
 	s := harness.Settings{
-		"GATEWAY_STORE": "redis://" + relay.HideLimit(t, redis.Addr), "GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_PROXY_AUTH": "required",
+		"GATEWAY_STORE": "redis://" + relay.HideLimit(t, redis.Addr), "GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_PROXY_AUTH": "optional",
 		"GATEWAY_UPSTREAM": "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address, "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
 	}
 	gateways := []*harness.Gateway{harness.Start(t, s), harness.Start(t, s)}

@@ -69,7 +69,7 @@ func (d *deployment) addGateway(binary, upstream string) *deployedGateway {
 	g := &deployedGateway{binary: binary, address: freeAddress(d.t), admin: freeAddress(d.t), link: redistest.StartProxy(d.t, d.redis)}
 	g.settings = harness.Settings{
 		"GATEWAY_ADDR": g.address, "GATEWAY_ADMIN_ADDR": g.admin, "GATEWAY_STORE": g.link.URL(),
-		"GATEWAY_JWT_SECRET": d.secret, "GATEWAY_UPSTREAM": upstream,
+		"GATEWAY_JWT_SECRET": d.secret, "GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": upstream,
 		"GATEWAY_SHUTDOWN_TIMEOUT": "18s", // lasts from the fault until after `gateway run` would stop its command
 	}
 	d.gateways = append(d.gateways, g)

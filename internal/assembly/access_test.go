@@ -35,7 +35,7 @@ routes:
   /optional:  {auth: optional}
   /required:  {auth: required}
   /service:   {auth: service_role}
-  /users:     {auth: {roles: [authenticated]}}
+  /users:     {auth: {roles: [authenticated]}, preflight: forward}
   /visitors:  {auth: {roles: [anon, anonymous]}, preflight: refuse}
   /ours:      {auth: {roles: [service_role, authenticated], projects: [OURS, SUSPENDED, PARTLY, FULLY, UNLISTED]}}
   /admin:     {auth: {roles: [service_role], projects: [OURS], permissions: [admin, audit]}}
@@ -75,8 +75,8 @@ const (
 	expired     in  401      401      401     401   401      401  401   401       401     401       403
 	revoked     in  401      401      401     401   401      401  401   401       401     401       403
 	platform    in  in       401      401     401   401      401  401   401       401     401       403
-	anon        in  in       in       403     403   in       403  403   403       403     403       403
-	anon+all    in  in       in       403     403   in       403  403   403       403     403       403
+	anon        in  in       403      403     403   in       403  403   403       403     403       403
+	anon+all    in  in       403      403     403   in       403  403   403       403     403       403
 	guest       in  in       in       403     403   in       403  403   403       403     403       403
 	user        in  in       in       403     in    403      in   403   403       403     403       403
 	theirUser   in  in       in       403     in    403      403  403   403       403     403       403
@@ -96,10 +96,10 @@ const (
 	unlistedWeb in  403      403      403     403   403      403  403   403       403     403       403
 	manager     in  in       in       in      403   403      403  403   in        403     403       403
 	issued      in  in       in       in      403   403      403  403   in        403     403       403
-	issuedAnon  in  in       in       403     403   in       403  403   403       403     403       403
+	issuedAnon  in  in       403      403     403   in       403  403   403       403     403       403
 	issuedEnded in  401      401      401     401   401      401  401   401       401     401       403
 	adopted     in  in       in       in      403   403      403  403   in        403     403       403
-	adoptedHex  in  in       in       403     403   in       403  403   403       403     403       403
+	adoptedHex  in  in       403      403     403   in       403  403   403       403     403       403
 	adoptedEnd  in  401      401      401     401   401      401  401   401       401     401       403
 	notIssued   in  401      401      401     401   401      401  401   401       401     401       403
 	registered  in  in       in       403     in    403      403  403   403       403     403       403
@@ -166,8 +166,8 @@ const (
 	// "cors" means that the client gets only the status and the CORS headers. These routes forward preflights with
 	// any credential. Other routes, and all guards, treat a preflight as a plain request.
 	forwardedPreflights = `
-	            off optional required users ours dashboard
-	*           in  in       cors     cors  cors cors`
+	            off optional users dashboard
+	*           in  in       cors  cors`
 )
 
 // parseTable returns a table's cells, keyed by "ROW COLUMN".

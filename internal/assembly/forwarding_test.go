@@ -35,7 +35,7 @@ func newProxyFixture(t testing.TB, api http.HandlerFunc, policy string, environ 
 
 	h := &host{t: t, project: uuid.New(), audit: &testkit.Log{}}
 	all := map[string]string{
-		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_UPSTREAM": upstream.URL,
+		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_UPSTREAM": upstream.URL, "GATEWAY_PROXY_AUTH": "optional",
 		"GATEWAY_POLICY_FILE": writePolicy(t, strings.ReplaceAll(policy, "PROJECT", h.project.String())),
 	}
 	maps.Copy(all, environ)
@@ -43,7 +43,7 @@ func newProxyFixture(t testing.TB, api http.HandlerFunc, policy string, environ 
 	must(t, err)
 
 	h.Gateway = open(t, gateway.Config{Store: newStore(t), Settings: &settings, AuditLog: h.audit, Logger: slog.New(slog.DiscardHandler)})
-	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.Anon, Project: h.project, IssuedAt: time.Now()})
+	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.Guest, Project: h.project, IssuedAt: time.Now(), ExpiresAt: time.Now().Add(time.Hour)})
 	must(t, err)
 	return proxyFixture{h, serveGateway(t, h.Gateway)}
 }

@@ -35,7 +35,7 @@ func FuzzPreflight(f *testing.F) {
 		_, _ = io.WriteString(w, private) // the gateway may not read it
 	}))
 	f.Cleanup(upstream.Close)
-	policy := writePolicy(f, "routes: {/: {auth: required}, /cors: {auth: required, cors: {origins: ["+listedOrigin+"], credentials: true}}}")
+	policy := writePolicy(f, "routes: {/: {auth: required, preflight: forward}, /cors: {auth: required, cors: {origins: ["+listedOrigin+"], credentials: true}}}")
 	client := startFuzzGateway(f, map[string]string{"GATEWAY_UPSTREAM": upstream.URL, "GATEWAY_POLICY_FILE": policy})
 
 	f.Fuzz(func(t *testing.T, origin, method, name, value, query, body string) {

@@ -18,6 +18,7 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
@@ -98,6 +99,9 @@ func (h *host) send(status int, line, body string, headers ...string) (*http.Res
 	}
 	return response, string(text)
 }
+
+// anyRole is a guard's requirement that admits anon keys too.
+var anyRole = policy.Requirement{Roles: []auth.Kind{auth.ServiceRole, auth.AuthUser, auth.Guest, auth.Anon}}
 
 func must(t testing.TB, err error) {
 	t.Helper()

@@ -47,7 +47,7 @@ func newRegionalApp(t *testing.T, project uuid.UUID, locks, counts, policy strin
 		Settings: settings, Stores: stores.FromSettings, AuditLog: io.Discard, Logger: slog.New(slog.NewTextHandler(r.log, nil)),
 	})
 	r.app.Use(r.Handler())
-	r.app.Get("/", r.Guard(), teapot)
+	r.app.Get("/", r.GuardFor(anyRole), teapot)
 	return r.as(auth.Grant{Kind: auth.ServiceRole})
 }
 

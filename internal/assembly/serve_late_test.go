@@ -42,7 +42,7 @@ func TestShutdown_EndsALateRequestWhoseClientStalls(t *testing.T) {
 func wantLateRequestDrained(t *testing.T, api string, shutdownTimeout time.Duration) {
 	t.Helper()
 	settings := loadSettings(t, map[string]string{
-		"GATEWAY_UPSTREAM": api, "GATEWAY_STORE": "bolt://" + filepath.Join(t.TempDir(), "locks.db"),
+		"GATEWAY_UPSTREAM": api, "GATEWAY_PROXY_AUTH": "optional", "GATEWAY_STORE": "bolt://" + filepath.Join(t.TempDir(), "locks.db"),
 		"GATEWAY_SEND_TIMEOUT": "10m", "GATEWAY_SHUTDOWN_TIMEOUT": shutdownTimeout.String(),
 	})
 	var log, auditLog testkit.Log

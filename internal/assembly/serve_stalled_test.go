@@ -30,7 +30,8 @@ func TestShutdown_AuditsTheStreamsOfAStalledHTTP2Connection(t *testing.T) {
 			dir := t.TempDir()
 			auditLog := filepath.Join(dir, "audit.jsonl")
 			settings := loadSettings(t, map[string]string{
-				"GATEWAY_UPSTREAM": api, "GATEWAY_AUDIT_LOG": auditLog, "GATEWAY_STORE": "bolt://" + filepath.Join(dir, "locks.db"),
+				"GATEWAY_UPSTREAM": api, "GATEWAY_PROXY_AUTH": "optional",
+				"GATEWAY_AUDIT_LOG": auditLog, "GATEWAY_STORE": "bolt://" + filepath.Join(dir, "locks.db"),
 				"GATEWAY_HTTP2": "true", "GATEWAY_TRUSTED_PROXIES": trusted, "GATEWAY_SHUTDOWN_TIMEOUT": "100ms",
 			})
 			g := open(t, gateway.Config{Settings: settings, Stores: stores.FromSettings, Logger: slog.New(slog.DiscardHandler)})

@@ -26,7 +26,7 @@ func TestTraces_DoNotBlameAPIForDisconnect(t *testing.T) {
 	}))
 	t.Cleanup(api.Close)
 
-	settings, err := configs.Load(map[string]string{"GATEWAY_JWT_SECRET": secret, "GATEWAY_UPSTREAM": api.URL})
+	settings, err := configs.Load(map[string]string{"GATEWAY_JWT_SECRET": secret, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "optional"})
 	must(t, err)
 	spans := tracetest.NewSpanRecorder()
 	url := serve(t, open(t, gateway.Config{

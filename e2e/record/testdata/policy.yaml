@@ -2,7 +2,7 @@ plans:
   free: {credits_per_day: 3}
   pro: {credits_per_month: 20, routes: {lookups: {requests_per_12h: 2}}}
 routes:
-  /: {auth: required, cost: 1}
+  /: {auth: {roles: [service_role, authenticated, anon]}, cost: 1}
   /export: {auth: required, cost: 2, timeout: 1s}
   /search: {auth: required, cost: 1, limit_groups: lookups}
   /chat: {auth: required, cost: 20, cost_field: total_tokens}

@@ -73,7 +73,7 @@ func start(t testing.TB, s setup) *program {
 
 	environ := map[string]string{
 		"GATEWAY_JWT_SECRET": secret, "GATEWAY_POLICY_FILE": p.policyFile, "GATEWAY_UPSTREAM": api.URL,
-		"GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_SHUTDOWN_DELAY": "0s",
+		"GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_SHUTDOWN_DELAY": "0s", "GATEWAY_PROXY_AUTH": "optional", "GATEWAY_PROXY_PREFLIGHT": "forward",
 	}
 	maps.Copy(environ, s.environ)
 	settings, err := configs.Load(environ)

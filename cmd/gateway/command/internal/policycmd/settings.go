@@ -30,9 +30,6 @@ func forwardingSettings(env cli.Env, pol *policy.Policy) (configs.Settings, erro
 		return settings, err
 	}
 
-	if assumesUpstream(env) {
-		settings.ProxyAuthUnset = false // don't warn: GATEWAY_PROXY_AUTH may be set where the gateway really runs
-	}
 	settings.Addr, settings.AdminAddr = "", "" // the gateway may not use the defaults, so don't compare upstreams with them
 	settings.Policy = pol
 	if err := routing.Check(settings, pol); err != nil {
