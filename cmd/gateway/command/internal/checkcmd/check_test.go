@@ -54,9 +54,9 @@ func TestCheck_ListsPublicPathsWithoutAWarning(t *testing.T) {
 	defer api.Close()
 
 	for policy, want := range map[string]string{
-		"default: {locks_per_minute: 5}":                     "all other paths",
+		"default: {locks_per_minute: 5}":                     "none",
 		"routes: {/: {auth: required}, /hooks: {auth: off}}": "/hooks",
-		"routes: {/: {auth: required}}":                      "none",
+		"routes: {/: {auth: optional}}":                      "/",
 	} {
 		s := clitest.CheckTerminal(t, app, map[string]string{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": clitest.WritePolicy(t, policy)})
 		s.Succeeds("check --strict", "public paths: "+want)

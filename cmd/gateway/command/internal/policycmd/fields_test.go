@@ -141,7 +141,7 @@ default:
 
 func TestPolicy_ShowsPatterns(t *testing.T) {
 	file := clitest.WritePolicy(t, `routes:
-  /: {auth: required, cost: 1, max_body: 1000KB, ip_requests_per_minute: 60}
+  /: {auth: required, cost: 1, max_body: 1000KB, ip_requests_per_minute: 60, preflight: forward}
   /api: {auth: deny, key_header: X-Key, preflight: refuse}
   GET /api/*: {auth: required, cost: 1}
   GET /catalog/*: {auth: off, max_body: none}

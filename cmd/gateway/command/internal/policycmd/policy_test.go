@@ -40,7 +40,7 @@ unlisted_projects: allow
 projects: {`+devdata.Project.String()+`: {plan: pro}}`)
 	for path, wants := range map[string][]string{
 		"/files/a?b":  {`as "/base/files/a"`, "auth required GATEWAY_PROXY_AUTH", "upstream http://files/base route /files", "requests_per_minute 300 plan pro"},
-		"/v1/a":       {`as "/a"`, "preflight forward GATEWAY_PROXY_PREFLIGHT", "alarm false route /v1"},
+		"/v1/a":       {`as "/a"`, "preflight refuse GATEWAY_PROXY_PREFLIGHT", "alarm false route /v1"},
 		"/admin":      {"preflight refuse the default for its auth"},
 		"/hooks":      {"auth off route /hooks, line 5", "No project limits apply"},
 		"/internal/a": {"gets 403 because of route /internal on line 6"},
@@ -50,8 +50,7 @@ projects: {`+devdata.Project.String()+`: {plan: pro}}`)
 		"/v1/locks":   {"gets 404"},
 		"/locks/a":    {"serves /locks itself"},
 	} {
-		environ := map[string]string{"GATEWAY_PROXY_AUTH": "required"}
-		clitest.WantTexts(t, clitest.Printed(t, app, environ, "", "policy", "explain", file, "--project", devdata.Project.String(), "--path", path), wants...)
+		clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "explain", file, "--project", devdata.Project.String(), "--path", path), wants...)
 	}
 }
 
@@ -63,8 +62,9 @@ func TestPolicyExplain_DescribesPreflightHandling(t *testing.T) {
 			`Path "/feed" is not forwarded: it gets 403`},
 		{feed + "/: {auth: deny, cors: {origins: 'https://a.example'}}", "/feed", "any method gets 204 from the gateway because of the cors setting on route /, or 403 if"},
 		{"/: {auth: off, cors: {origins: '*'}}, /a: {auth: deny}", "/A", "any method gets 204 from the gateway because of the cors setting on route /."},
-		{"/: {auth: required}", "/a", "any method is forwarded without a credential because of route /"},
-		{"/: {auth: required}", "/a?_method=PUT", "any method gets 401 because route /"},
+		{"/: {auth: required}", "/a", "any method gets 401 because route /"},
+		{"/: {auth: required, preflight: forward}", "/a", "any method is forwarded without a credential because of route /"},
+		{"/: {auth: required, preflight: forward}", "/a?_method=PUT", "any method gets 401 because route /"},
 		{"/: {auth: service_role}", "/a", "any method gets 401 because route /"},
 		{"/a: {auth: deny}", "/A", "any method is not forwarded: it gets 400"},
 	} {
@@ -147,8 +147,9 @@ plans: {pro: {locks_per_minute: 900}}
 unlisted_projects: allow
 projects: {`+devdata.Project.String()+`: {name: Shop, plan: pro}}`)
 	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file), "projects: Shop plans: pro issuers: https://login.example.test",
-		"/account line 3, no alarm role authenticated", "public paths: all other paths, /hooks")
-	clitest.WantTexts(t, clitest.Printed(t, app, map[string]string{"GATEWAY_PROXY_AUTH": "required"}, "", "policy", "check", file), "public paths: /hooks")
+		"/account line 3, no alarm role authenticated", "public paths: /hooks")
+	clitest.WantTexts(t, clitest.Printed(t, app, map[string]string{"GATEWAY_PROXY_AUTH": "optional"}, "", "policy", "check", file),
+		"public paths: all other paths, /hooks")
 }
 
 func TestPolicyCheck_AcceptsExamplesFromTheManual(t *testing.T) {
