@@ -47,7 +47,7 @@ func compareRoutesPatterns(t *testing.T) {
 	// The routes have different auth settings, because the gateway can skip comparing routes that are alike.
 	patterns := []byte(plainRoutes)
 	for i := range 50 {
-		patterns = fmt.Appendf(patterns, "  GET /api/service-%d/orders/{id}: {auth: optional}\n", i)
+		patterns = fmt.Appendf(patterns, "  GET /api/service-%d/orders/*: {auth: optional}\n", i)
 		patterns = fmt.Appendf(patterns, "  POST /api/service-%d/orders/{id}/*: {auth: service_role}\n", i)
 	}
 

@@ -156,6 +156,34 @@ func TestLimits_ShareTheHoldersReserve(t *testing.T) {
 	})
 }
 
+// The previous release has no nested route, because it wouldn't pass limits on to it.
+func TestPreviousRelease_SharesTheCountersOfInheritedLimits(t *testing.T) {
+	t.Parallel()
+	const policy = `
+default: {routes: {/minute: {requests_per_minute: 2}, /hour: {requests_per_hour: 2}, heavy: {requests_per_hour: 2}}}
+routes:
+  /minute: {auth: required}
+  /hour: {auth: required}
+  /group: {auth: required, limit_groups: heavy}
+`
+	const nested = "  /minute/a: {timeout: 5m}\n  /hour/a: {timeout: 5m}\n  /group/a: {timeout: 5m}\n"
+	secret, redis, api := harness.NewSecret(), harness.StartRedis(t), fixture.StartStaticAPI(t, http.StatusOK, "a page")
+	with := func(policy string) harness.Settings {
+		return harness.Settings{
+			"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "30s",
+			"GATEWAY_UPSTREAM": api, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
+		}
+	}
+
+	gateways := []*harness.Gateway{harness.StartPrevious(t, with(policy)), harness.Start(t, with(policy+nested))}
+	for _, path := range []string{"/minute/a", "/hour/a", "/group/a"} {
+		want := []int{200, 200, 429, 429}
+		if got := roundRobinStatuses(t, gateways, path, len(want)); !slices.Equal(got, want) {
+			t.Errorf("requests for %s, alternating between releases: got %v, want %v", path, got, want)
+		}
+	}
+}
+
 // roundRobinStatuses sends requests for a new project to each gateway in turn, all in the same minute, and returns
 // their statuses.
 func roundRobinStatuses(t *testing.T, gateways []*harness.Gateway, path string, requests int) (statuses []int) {
