@@ -95,7 +95,7 @@ func TestHTTP2_RenewalSucceedsWhileUploadsFillMemory(t *testing.T) {
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_HTTP2": "true", "GATEWAY_TRUSTED_PROXIES": "127.0.0.1/32",
 		"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_UPSTREAM_MAX_UPLOADS": "1", "GATEWAY_UPSTREAM_TIMEOUT": "10m",
-		"GATEWAY_PROXY_AUTH": "optional",
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "routes: {/: {auth: optional, buffer_body: false}}"),
 	})
 	holder, token := g.Client(t, uuid.New()), uuid.New()
 	holder.Acquire("key", token, 600).Granted(http.StatusCreated)

@@ -26,6 +26,7 @@ func TestForwarding_SilentClientsDoNotBlockOthers(t *testing.T) {
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_UPSTREAM_MAX_CONNS": strconv.Itoa(slots),
 		"GATEWAY_UPSTREAM_MAX_UPLOADS": strconv.Itoa(slots), "GATEWAY_UPSTREAM_MAX_WEBSOCKETS": strconv.Itoa(slots),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "routes: {/: {auth: optional, buffer_body: false}}"),
 	})
 	var slow net.Conn // the first upload
 	for i := range connections {

@@ -116,6 +116,13 @@ func (g *gateway) setPolicy(format string, args ...any) {
 	g.policy.Store(parsed)
 }
 
+// streamingBodies makes the gateway stream all request bodies, and returns it.
+func (g *gateway) streamingBodies() *gateway {
+	g.t.Helper()
+	g.setPolicy("routes: {/: {auth: optional, buffer_body: false}}")
+	return g
+}
+
 func listen(t testing.TB) *clientconn.Listener {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")

@@ -50,7 +50,7 @@ func TestLimits_StalledClientsLeaveSlotsForOthers(t *testing.T) {
 				}
 			}), func(s *configs.Settings) {
 				s.UpstreamMaxConns, s.UpstreamMaxUploads, s.UpstreamMaxWebSockets = limit, limit, limit
-			})
+			}).streamingBodies()
 			for i := range silent {
 				for _, request := range []string{"POST / HTTP/1.1\r\nHost: x\r\n" + large, "POST / HTTP/1.1\r\nHost: x\r\n" + small, webSocketRequest} {
 					g.connectFrom(fmt.Sprintf("127.0.0.%d", 2+i%addresses)).write(request)
@@ -116,7 +116,7 @@ func TestLimits_SlotIsFreeBeforeTheResponseIsSent(t *testing.T) {
 // While the upstream is down, clients that send slowly must not keep others waiting for a slot.
 func TestLimits_RefusedUploadReleasesItsSlot(t *testing.T) {
 	t.Parallel()
-	g := startGateway(t, "http://127.0.0.1:1") // nothing listens there
+	g := startGateway(t, "http://127.0.0.1:1").streamingBodies() // nothing listens there
 	client := g.connect()
 	client.write("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\na")
 	if response := client.read(http.MethodPost); response.StatusCode != http.StatusBadGateway || !response.Close {

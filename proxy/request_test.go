@@ -175,7 +175,7 @@ func TestRequest_TrailersAreDropped(t *testing.T) {
 		}
 		requests <- request
 		_, _ = io.WriteString(conn, "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
-	}))
+	})).streamingBodies()
 	for _, trailer := range []string{"X-Volcano-Role: spoofed", "x_volcano_role: spoofed", "X-Other: spoofed"} {
 		name, _, _ := strings.Cut(trailer, ":")
 		response := g.do("POST / HTTP/1.1\r\nHost: x\r\nTrailer: " + name + "\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n" + trailer + "\r\n\r\n")

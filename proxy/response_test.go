@@ -262,7 +262,7 @@ func TestResponse_ResetDuringUploadNeverLooksComplete(t *testing.T) {
 		clientconn.Reset(conn)
 		_ = conn.Close()
 		close(reset)
-	}))
+	})).streamingBodies()
 	c := g.connect()
 	c.write("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\nthe ")
 	receive(t, reset, "the reset")

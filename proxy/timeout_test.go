@@ -107,7 +107,7 @@ func TestIdleTimeout_EndsStalledClientRequest(t *testing.T) {
 				c.handle(w, r)
 				ended <- struct{}{}
 			})
-			g := startGateway(t, upstream)
+			g := startGateway(t, upstream).streamingBodies()
 			g.proxy.SetBodyIdleTimeout(100 * time.Millisecond)
 			client := g.connect()
 			client.write(c.request)
@@ -181,6 +181,9 @@ func TestDisconnect_EndsTheRequest(t *testing.T) {
 				ended <- struct{}{}
 			})
 			g := startGateway(t, upstream, withMaxConns(1))
+			if strings.Contains(name, "during") && strings.Contains(name, "upload") {
+				g.streamingBodies() // otherwise the upstream would never see the request
+			}
 			client := g.connect()
 			client.write(c.request)
 			receive(t, started, "the request")

@@ -1,32 +1,40 @@
 package proxy
 
 import (
+	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/project-locks/gateway/internal/audit/eventcode"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/transport/spool"
 	"github.com/project-locks/gateway/middleware"
 )
 
 const maxUploadRetrySeconds = 30
 
-// maxExtrapolation limits an upload's estimated duration to a multiple of the time measured so far. The start of an
-// upload says little about its speed, because a few round trips or one lost packet can account for most of that time.
-const maxExtrapolation = 5
-
-// buffersFull returns the error for an upload that ran out of buffer memory partway through. Retry-After estimates
-// how long the whole upload would take, because slow uploads that retry sooner refill the memory before any can finish.
+// bufferProblem converts an error from the spool to the response, and returns any other error unchanged.
 //
-// The elapsed time excludes the first page, so that a delay before the body doesn't make a fast upload look slow.
-func buffersFull(elapsed time.Duration, received, length int) *middleware.Problem {
-	if length < 0 { // a chunked body could be this large
-		length = limitdef.MaxBufferedBody
+// Retry-After is the time that the upload has taken so far, because slow uploads that retry sooner refill the spool
+// before any can finish.
+func (p *Proxy) bufferProblem(err error, elapsed time.Duration) error {
+	var text string
+	var cause error
+	switch {
+	case errors.Is(err, spool.ErrNoSpace):
+		text = eventcode.NoDiskSpace
+	case errors.Is(err, spool.ErrTooManyFiles):
+		text = eventcode.TooManyFiles
+	case errors.Is(err, spool.ErrUnusable):
+		text = eventcode.NoTempFile
+		cause = fmt.Errorf("%w; %s", err, spool.Advice)
+		p.tempFileFailure.Note()
+	default:
+		return err
 	}
-	seconds := elapsed.Seconds() * min(float64(length)/float64(received), maxExtrapolation)
 
 	return &middleware.Problem{
 		Status: http.StatusServiceUnavailable, Code: eventcode.TooManyUploads, Outcome: "not_applied",
-		RetryAfter: min(max(1, int64(seconds)), maxUploadRetrySeconds), Text: eventcode.BuffersFull,
+		RetryAfter: min(max(1, int64(elapsed.Seconds())), maxUploadRetrySeconds), Text: text, Cause: cause,
 	}
 }

@@ -48,7 +48,7 @@ func TestMaxBody_EndsAChunkedBodyAtTheLimit(t *testing.T) {
 	for range 40 {
 		limit := 2 + random.Int64N(1<<random.IntN(18))
 		size := limit + []int64{-1, 0, 1, 40_000}[random.IntN(4)]
-		g.setPolicy("routes: {/: {auth: off, max_body: %dB}}", limit)
+		g.setPolicy("routes: {/: {auth: off, max_body: %dB, buffer_body: false}}", limit)
 
 		c := g.connect()
 		c.write(requestText("PUT /", "Transfer-Encoding: chunked") + "1\r\nx\r\n")

@@ -48,7 +48,7 @@ func TestUpload_ResetsTheUpstreamConnectionUnlessComplete(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			upstream, halfway, ended := startUploadReader(t)
-			g := startGateway(t, upstream)
+			g := startGateway(t, upstream).streamingBodies()
 			g.proxy.SetLastPartTimeout(testTimeout)
 			if c.then == nil {
 				g.proxy.SetBodyIdleTimeout(shortTimeout)

@@ -84,7 +84,8 @@ spec:
             - {name: policy, mountPath: /etc/gateway/policy, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
-        # Scratch space for gateway audit --all. There is no sizeLimit, because exceeding it would evict the pod.
+        # Holds large request bodies and the output of gateway audit --all. There is no sizeLimit, because exceeding it
+        # would evict the pod. With medium: Memory, the files would count toward the memory limit.
         - name: tmp
           emptyDir: {}
         - name: keys

@@ -53,7 +53,7 @@ func fillListener(t *testing.T, allowed float64, protocols ...string) {
 
 	g := fixture.StartHTTP2WithTLS(t, harness.Settings{
 		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_TIMEOUT": "10m", "GATEWAY_UPSTREAM_MAX_UPLOADS": "1", "GATEWAY_AUDIT_HISTORY": "memory",
-		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("routes: {/: {auth: optional}, /files: {auth: optional, upstream: %q}}", files.URL)),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("routes: {/: {auth: optional, buffer_body: false}, /files: {auth: optional, upstream: %q}}", files.URL)),
 	})
 	defer g.Kill()
 	crowd := &crowd{t: t, gateway: g, protocols: protocols}

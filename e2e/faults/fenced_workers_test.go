@@ -65,6 +65,7 @@ var (
 
 	uploads = []upload{
 		{shape: "a small Content-Length body", size: 100, tail: 50, isBuffered: true},
+		{shape: "a buffered chunked body", size: 64 << 10, tail: 32 << 10, isChunked: true, isBuffered: true},
 		{shape: "a large Content-Length body", size: 64 << 10, tail: 1},
 		chunkedUpload,
 		{shape: "a chunked body whose terminator comes last", size: 64 << 10, tail: len("0\r\n\r\n"), isChunked: true},
@@ -211,6 +212,10 @@ func (w *write) encode(address string) ([]byte, error) {
 	}
 	if w.isChunked {
 		request.ContentLength = -1
+	}
+	if !w.isBuffered { // a resumable upload is streamed
+		request.Method = http.MethodPatch
+		request.Header.Set("Upload-Offset", "0")
 	}
 
 	var encoded bytes.Buffer

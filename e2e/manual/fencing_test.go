@@ -24,9 +24,9 @@ const fenceHeader = "X-Volcano-Fence"
 func TestFencing_OneWriteAtATime(t *testing.T) {
 	t.Parallel()
 	recipe := fixture.CodeBlocks(t, guideSection(t, "fencing.md", "One write at a time"), "yaml")[0]
-	streaming := strings.Replace(recipe, "buffer_body: true", "buffer_body: false", 1)
+	streaming := strings.Replace(recipe, "lock: report", "lock: report, buffer_body: false", 1)
 	if streaming == recipe {
-		t.Fatalf("got the recipe\n%swant it to set buffer_body", recipe)
+		t.Fatalf("got the recipe\n%swant it to require the lock named report", recipe)
 	}
 
 	// The plan sets a different limit on the same route, which must not replace the recipe's limit.

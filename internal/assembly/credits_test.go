@@ -310,7 +310,8 @@ func TestCredits_InterruptedUploadIsFree(t *testing.T) {
 			_, _ = io.Copy(io.Discard, r.Body) // it fails when the gateway closes the connection
 		}
 	}
-	s := newProxyFixture(t, api, pricedRoutes+"default: {credits_per_day: 100}", nil)
+	streaming := strings.Replace(pricedRoutes, "/scrape: {", "/scrape: {buffer_body: false, ", 1)
+	s := newProxyFixture(t, api, streaming+"default: {credits_per_day: 100}", nil)
 
 	s.sendAndDisconnect("POST /scrape\r\nContent-Length: 1000000\r\n\r\nthe beginning", arrived)
 	testkit.Eventually(t, "the request is audited as 400", func() bool { return s.audit.Count(`"status":400`) == 1 })

@@ -7,8 +7,8 @@ routes:
   /search: {auth: required, cost: 1, limit_groups: lookups}
   /chat: {auth: required, cost: 20, cost_field: total_tokens}
   /answer: {auth: required, cost: 30, cost_field: input_tokens + 5*output_tokens}
-  /imports/{id}/*: {auth: service_role, cost: 1, lock: "import:{id}"}
-  /uploads: {auth: required, cost: 1, buffer_body: true}
+  /imports/{id}/*: {auth: service_role, cost: 1, lock: "import:{id}", buffer_body: false}
+  /uploads: {auth: required, cost: 1}
   /unreachable: {auth: required, cost: 1, upstream: "https://API_ADDRESS"}
 unlisted_projects: allow
 projects:

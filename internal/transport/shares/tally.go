@@ -70,6 +70,14 @@ func (t *Tally) Enter(to Upstream, isSubscription bool, p Pressure) (Entry, Verd
 	return e, verdict
 }
 
+// OpenFile decides whether a request may keep its body in a temporary file. The file counts as a second running request
+// to the same upstream until its entry leaves.
+func (t *Tally) OpenFile(to Upstream) (Entry, Verdict) {
+	e := Entry{tally: t}
+	verdict := e.ask(sending, false, to, Pressure{})
+	return e, verdict
+}
+
 // Queue decides whether the request may wait for a slot.
 func (e *Entry) Queue(to Upstream, p Pressure) Verdict {
 	return e.ask(queuing, e.isSubscription(), to, p)

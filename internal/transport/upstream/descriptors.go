@@ -42,8 +42,8 @@ func (d *Descriptors) forget(p *Pool) {
 	d.pools = slices.DeleteFunc(d.pools, func(other *Pool) bool { return other == p })
 }
 
-// take reserves a descriptor for a new connection and reports whether it succeeded.
-func (d *Descriptors) take() bool {
+// Take reserves a descriptor for a new connection or a temporary file, and reports whether it succeeded.
+func (d *Descriptors) Take() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
@@ -57,9 +57,9 @@ func (d *Descriptors) take() bool {
 	return true
 }
 
-// release returns a descriptor that d.take reserved. It must not lock d.mu: the caller may hold a pool's mutex, so that
+// Release returns a descriptor that d.Take reserved. It must not lock d.mu: the caller may hold a pool's mutex, so that
 // would violate the lock order.
-func (d *Descriptors) release() { d.open.Add(-1) }
+func (d *Descriptors) Release() { d.open.Add(-1) }
 
 // closeOldestIdle closes the oldest idle connection to one of the instances, and reports whether there was one.
 func (p *Pool) closeOldestIdle() bool {

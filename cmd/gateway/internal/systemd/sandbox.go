@@ -12,6 +12,8 @@ type Sandbox struct {
 	hidden []hiddenPath
 	modes  []pathMode
 	binds  []string // mount points from BindPaths, BindReadOnlyPaths and managedDirs
+
+	privateTemps []string // the directories that PrivateTmp replaces with empty, writable ones
 }
 
 type hiddenPath struct {
@@ -48,7 +50,8 @@ func ParseSandbox(shown string) Sandbox {
 	s.protectSystem(unit.value("ProtectSystem"))
 	s.protectHome(unit.value("ProtectHome"))
 	if unit.value("PrivateTmp") == "yes" {
-		s.hide(hiddenPath{directive: "PrivateTmp=yes", remedy: "PrivateTmp=no", isTmpfs: true}, "/tmp", "/var/tmp")
+		s.privateTemps = []string{"/tmp", "/var/tmp"}
+		s.hide(hiddenPath{directive: "PrivateTmp=yes", remedy: "PrivateTmp=no", isTmpfs: true}, s.privateTemps...)
 	}
 	s.hide(hiddenPath{directive: "InaccessiblePaths", remedy: "an empty InaccessiblePaths="}, unit.paths("InaccessiblePaths", 0)...)
 	s.hide(hiddenPath{directive: "TemporaryFileSystem", isTmpfs: true}, unit.paths("TemporaryFileSystem", 0)...)
@@ -115,12 +118,17 @@ type Use struct {
 	Path     string
 	IsFolder bool
 	Writes   bool
+
+	IsScratch bool // true if an empty directory in its place would do
 }
 
 // Warning explains why the sandbox prevents the service from using a path and which directive would fix that. It
 // returns "" if the use is allowed.
 func (s Sandbox) Warning(use Use) string {
 	if !filepath.IsAbs(use.Path) { // relative to the service's own directory
+		return ""
+	}
+	if use.IsScratch && slices.Contains(s.privateTemps, filepath.Clean(use.Path)) {
 		return ""
 	}
 

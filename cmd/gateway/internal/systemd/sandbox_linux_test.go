@@ -11,6 +11,15 @@ import (
 // ourUnit is the output of systemctl show for the unit in deploy/systemd.
 const ourUnit = "ProtectSystem=strict\nProtectHome=yes\nPrivateTmp=yes\nStateDirectory=gateway\nLogsDirectory=gateway\nReadWritePaths=\n"
 
+func TestSandbox_PrivateTempDirsServeAsScratchSpace(t *testing.T) {
+	for path, wantWarning := range map[string]bool{"/var/tmp": false, "/tmp/": false, "/var/tmp/uploads": true, "/srv/tmp": true} {
+		got := ParseSandbox(ourUnit).Warning(Use{Setting: "TMPDIR", Path: path, IsFolder: true, Writes: true, IsScratch: true})
+		if (got != "") != wantWarning {
+			t.Errorf("TMPDIR=%s: got the warning %q, want one: %t", path, got, wantWarning)
+		}
+	}
+}
+
 func TestSandbox_WarningGivesCauseAndFix(t *testing.T) {
 	for _, c := range []struct {
 		name             string

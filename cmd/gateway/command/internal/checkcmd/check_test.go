@@ -67,6 +67,20 @@ func TestCheck_ListsPublicPathsWithoutAWarning(t *testing.T) {
 	}
 }
 
+func TestCheck_NeedsATempDirOnlyToBufferBodies(t *testing.T) {
+	api := httptest.NewServer(nil)
+	defer api.Close()
+
+	locksOnly := clitest.CheckTerminal(t, app, map[string]string{})
+	forwarding := locksOnly.With("GATEWAY_UPSTREAM", api.URL)
+	streaming := forwarding.With("GATEWAY_POLICY_FILE", clitest.WritePolicy(t, "routes: {/: {auth: required, buffer_body: false}}"))
+	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
+
+	forwarding.Fails("check", "set TMPDIR")
+	streaming.Succeeds("check")
+	locksOnly.Succeeds("check")
+}
+
 func TestCheck_SaysHowToTrustAnUpstream(t *testing.T) {
 	api := httptest.NewTLSServer(nil)
 	defer api.Close()

@@ -94,5 +94,5 @@ func libraryPaths(env cli.Env) (uses []systemd.Use) {
 	} {
 		uses = append(uses, systemd.Use{Setting: name, Path: env.Environ[name]})
 	}
-	return uses
+	return append(uses, systemd.Use{Setting: "TMPDIR", Path: env.Environ["TMPDIR"], IsFolder: true, Writes: true, IsScratch: true})
 }

@@ -57,7 +57,7 @@ var routeFields = map[string]routeField{
 
 	"ip_requests_per_minute": {value: "10"},
 	"max_body":               {value: "1MiB", noTerm: "a route for uploads would be closed"},
-	"buffer_body":            {value: "true", noTerm: "a route for large uploads would be closed"},
+	"buffer_body":            {value: "false", noTerm: "a route for live uploads would be closed"},
 	"timeout":                {value: "5m", noTerm: "a route for slow requests would be closed"},
 	"allowed_ips":            {value: "[192.0.2.0/24]", explained: "192.0.2.0/24"},
 	"filters":                {value: "[helmet, team]", explained: "helmet, team"},

@@ -98,8 +98,8 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 		if size := r.MaxBody.Value; size > 0 {
 			source += ", bodies up to " + humanize.ExactSize(size)
 		}
-		if r.BufferBody.Value {
-			source += ", buffers bodies"
+		if !r.BuffersBodies(false) {
+			source += ", streams bodies"
 		}
 		if timeout := r.Timeout.Value; timeout > 0 {
 			source += ", timeout " + humanize.Duration(timeout)
