@@ -2,6 +2,7 @@ package autotls
 
 import (
 	"bufio"
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -112,6 +113,21 @@ func TestRedirect_ChoosesTheHost(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestRedirect_RefusesACredential(t *testing.T) {
+	for _, handler := range []http.Handler{New(Config{Names: []string{"api.test"}}), http.HandlerFunc(Redirect)} {
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://api.test/orders", nil)
+		request.Header.Set("Authorization", "Bearer hunter2")
+		got := httptest.NewRecorder()
+		handler.ServeHTTP(got, request)
+
+		var refusal struct{ Error string }
+		must(t, json.Unmarshal(got.Body.Bytes(), &refusal))
+		if got.Code != http.StatusForbidden || got.Header().Get("Location") != "" || !strings.Contains(refusal.Error, "https://") {
+			t.Errorf("%T with Authorization: got %d %v %s, want 403 with advice to use https://, and no redirect", handler, got.Code, got.Header(), got.Body)
+		}
 	}
 }
 
