@@ -55,7 +55,8 @@ func TestPlans_OnlyTheGatewaySetsThePlanHeader(t *testing.T) {
 		{true, "/", planless, nil},
 		{true, "/", "Accept: */*", nil},
 		{true, "/open", key, nil},
-		{false, "/", key, []string{"X-Volcano-Plan: mine", "x_volcano_plan: mine"}},
+		{false, "/", key, nil},
+		{false, "/open", "Accept: */*", nil},
 	} {
 		g.setPolicy("send_plan: %t\nplans: {%q: {}}\nprojects: {%s: {plan: %[2]q}}\nroutes: {/open: {auth: off}}", c.sendPlan, "Café ,%", project)
 		g.get(c.path, c.header, "X-Volcano-Plan: mine", "x_volcano_plan: mine")

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/project-locks/gateway/configs"
 )
 
 func TestFixedHeaders_ReplaceAPIHeaders(t *testing.T) {
@@ -91,11 +89,7 @@ func TestFixedHeaders_AreAddedToWebSocketHandshake(t *testing.T) {
 func TestRealIP_ReplacesEverySpelling(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
-	g := startGateway(t, upstream, func(s *configs.Settings) {
-		if err := s.TrustedProxies.UnmarshalText([]byte("127.0.0.1")); err != nil {
-			t.Fatal(err)
-		}
-	})
+	g := startGateway(t, upstream, trusting("127.0.0.1/32", "X-Real-IP", "x_real_ip"))
 	g.setPolicy("send_real_ip: true")
 
 	g.get("/", "X-Forwarded-For: 2001:db8::7", "X-Real-IP: 192.0.2.1", "x_real_ip: 192.0.2.1")

@@ -23,11 +23,11 @@ func TestTrustedHeaders_OnlyListedOnesPass(t *testing.T) {
 	upstream, heads := startRecorder(t)
 	sent := []string{"x-real-ip", "x_real_ip", "x-forwarded-user", "x-own-user", "x-other"}
 	for want, option := range map[string]func(*configs.Settings){
-		"x-real-ip x_real_ip x-forwarded-user x-own-user x-other": trusting("127.0.0.0/8"),
-		"x-real-ip x-own-user x-other":                            trusting("127.0.0.0/8", "X-Real-IP", "X-Own-User"),
-		"x-own-user x-other":                                      trusting("127.0.0.0/8", "X-Forwarded-For"),
-		"x-real-ip x-other":                                       trusting("127.0.0.0/8", "X-Real-IP", "-X-Own-User"),
-		"x-other":                                                 trusting("10.0.0.0/8", "X-Real-IP", "X-Own-User"),
+		"x-own-user x-other":                  trusting("127.0.0.0/8"),
+		"x-real-ip x-own-user x-other":        trusting("127.0.0.0/8", "X-Real-IP", "X-Own-User"),
+		"x-forwarded-user x-own-user x-other": trusting("127.0.0.0/8", "X-Forwarded-User"),
+		"x-real-ip x-other":                   trusting("127.0.0.0/8", "X-Real-IP", "-X-Own-User"),
+		"x-other":                             trusting("10.0.0.0/8", "X-Real-IP", "X-Own-User"),
 	} {
 		startGateway(t, upstream, option).get("/", strings.Join(sent, ": a\r\n")+": a")
 		_, headers := parseHead(receive(t, heads, "the request"))
@@ -46,18 +46,16 @@ func TestTrustedHeaders_OnlyListedOnesPass(t *testing.T) {
 func TestTrustedHeaders_ClientCannotRemoveThemWithConnection(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
-	for _, option := range []func(*configs.Settings){trusting("127.0.0.0/8"), trusting("127.0.0.0/8", "X-Real-IP")} {
-		startGateway(t, upstream, option).get("/", "Connection: X-Real-IP, X-Hop", "X-Real-IP: a", "X-Hop: a")
-		if _, headers := parseHead(receive(t, heads, "the request")); headers["x-real-ip"] == nil || headers["x-hop"] != nil {
-			t.Errorf("the upstream got headers %v, want X-Real-IP but not X-Hop", headers)
-		}
+	startGateway(t, upstream, trusting("127.0.0.0/8", "X-Real-IP")).get("/", "Connection: X-Real-IP, X-Hop", "X-Real-IP: a", "X-Hop: a")
+	if _, headers := parseHead(receive(t, heads, "the request")); headers["x-real-ip"] == nil || headers["x-hop"] != nil {
+		t.Errorf("the upstream got headers %v, want X-Real-IP but not X-Hop", headers)
 	}
 }
 
 func TestForwarded_RepeatedValuesAreUsedOnlyIfTheyAgree(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
-	g := startGateway(t, upstream, trusting("127.0.0.0/8", "X-Forwarded-For"))
+	g := startGateway(t, upstream, trusting("127.0.0.0/8", "X-Forwarded-Host"))
 	for sent, want := range map[string]string{
 		"X-Forwarded-Proto: https\r\nX-Forwarded-Proto: https\r\nX-Forwarded-Host: a\r\nX-Forwarded-Host: a": "https a",
 		"X-Forwarded-Proto: https, HTTPS\r\nX-Forwarded-Host: a, b":                                          "https api.example",

@@ -103,6 +103,7 @@ func TestFilters_SeeWhatTheAPIWouldGet(t *testing.T) {
 	}
 
 	s.environ["GATEWAY_TRUSTED_PROXIES"] = "127.0.0.1"
+	s.environ["GATEWAY_TRUSTED_HEADERS"] = "X-Forwarded-Host"
 	wantHeaders(t, start(t, s).send("GET /a?q=1", forged...).want(200, "").Header, map[string]string{
 		"Url": "GET https://shop.example/a 1", "Caller": "203.0.113.1 false",
 	})

@@ -1,7 +1,6 @@
 package ineffective
 
 import (
-	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -10,53 +9,25 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// forwardedHeaders lists the headers that are accepted from a trusted proxy even if they aren't in
-// GATEWAY_TRUSTED_HEADERS. The risk field describes what a client can do if the proxy doesn't overwrite the header.
-var forwardedHeaders = []struct{ name, risk string }{
-	{"X-Forwarded-For", "forge its address and evade its limit"},
-	{"X-Forwarded-Proto", "choose the scheme that the API sees"},
-	{"X-Forwarded-Host", "choose the host that the API sees"},
-}
-
 // trust warns about the settings for proxies in front of the gateway.
 func (f *finder) trust() {
 	hasProxies := len(f.TrustedProxies) > 0
-	hasHeaders := len(f.TrustedHeaders) > 0
 	trustsAHeader := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return !strings.HasPrefix(name, "-") })
-
-	switch {
-	case hasProxies && hasHeaders:
-		f.forwardedHeaders()
-	case hasProxies:
-		f.warnAboutHeaders("not set, so clients can pass forged headers like X-Real-IP and X-Forwarded-User to the API through a trusted proxy; " +
-			"list the headers that the proxy sets, like X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host")
-	case trustsAHeader: // entries starting with "-" only strip a header, which works without a proxy
+	if trustsAHeader && !hasProxies { // entries starting with "-" only strip a header, which works without a proxy
 		f.warnAboutHeaders("no proxy is trusted, so these headers never reach the API; " +
 			"set GATEWAY_TRUSTED_PROXIES, or put a minus sign before each header that should only be removed")
+	}
+
+	limitsCallers := f.setsLimit(func(l limitdef.Limit) bool { return l.Owner == limitdef.Caller || l.Owner == limitdef.Address })
+	if hasProxies && limitsCallers && !clientconn.TrustsHeader(f.TrustedHeaders, "X-Forwarded-For") {
+		f.warnAboutHeaders("has -X-Forwarded-For, so all anonymous clients appear to have the proxy's address " +
+			"and share one per-caller or per-IP limit; configure the proxy to set X-Forwarded-For, then remove the minus sign")
 	}
 
 	isRealIP := func(name string) bool { return strings.EqualFold(name, "X-Real-IP") }
 	if f.policy.SendsRealIP() && slices.ContainsFunc(f.TrustedHeaders, isRealIP) {
 		f.warnAboutHeaders("lists X-Real-IP, but the policy sets send_real_ip, so the proxy's own header never reaches the API; " +
-			"remove send_real_ip, or list only the other headers that the proxy sets, like X-Forwarded-For")
-	}
-}
-
-// forwardedHeaders warns about each X-Forwarded header that is trusted without being listed in GATEWAY_TRUSTED_HEADERS.
-// It also warns if per-caller limits can't tell anonymous clients apart because X-Forwarded-For is ignored.
-func (f *finder) forwardedHeaders() {
-	for _, header := range forwardedHeaders {
-		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })
-		if !isListed && clientconn.TrustsHeader(f.TrustedHeaders, header.name) {
-			f.warnAboutHeaders(fmt.Sprintf("%s isn't listed but is trusted by default, so a client may be able to %s; "+
-				"add %[1]s if the proxy sets it, or -%[1]s if it doesn't", header.name, header.risk))
-		}
-	}
-
-	limitsCallers := f.setsLimit(func(l limitdef.Limit) bool { return l.Owner == limitdef.Caller || l.Owner == limitdef.Address })
-	if limitsCallers && !clientconn.TrustsHeader(f.TrustedHeaders, "X-Forwarded-For") {
-		f.warnAboutHeaders("has -X-Forwarded-For, so all anonymous clients appear to have the proxy's address " +
-			"and share one per-caller or per-IP limit; configure the proxy to set X-Forwarded-For, then remove the minus sign")
+			"remove send_real_ip, or remove X-Real-IP from the list")
 	}
 }
 
