@@ -163,6 +163,7 @@ func TestDeployments_HaveValidSettings(t *testing.T) {
 			}
 			environment := maps.Clone(d.environment)
 			delete(environment, "GATEWAY_JWT_SECRET")
+			delete(environment, "GATEWAY_ADMIN_PASSWORD")
 			environment["GATEWAY_JWT_SECRET_FILE"] = writeFile(t, "jwt-secret", strings.Repeat("secret", 8))
 			environment["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", d.policy)
 			if environment["GATEWAY_ADMIN_PASSWORD_FILE"] != "" {
@@ -172,17 +173,31 @@ func TestDeployments_HaveValidSettings(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			warnings := ineffective.All(settings)
-			if name == "Kubernetes" || name == "Compose" { // probes must reach a container's admin listener, and the operator chooses the password
-				warnings = slices.DeleteFunc(warnings, func(warning string) bool { return warning == ineffective.OpenAdmin })
-			}
-			if len(warnings) > 0 {
+			if warnings := ineffective.All(settings); len(warnings) > 0 {
 				t.Errorf("gateway check --strict would fail: %q", warnings)
 			}
 			if longest := settings.ShutdownDelay + settings.ShutdownTimeout; longest >= d.grace {
 				t.Errorf("the gateway is killed after %v, but a shutdown may take %v", d.grace, longest)
 			}
 		})
+	}
+}
+
+// Docker forwards a published port from another address, so the console needs a password even on the same machine.
+func TestCompose_QuickStartSetsTheSecretAndTheAdminPassword(t *testing.T) {
+	command := regexp.MustCompile(`\(umask 077 .* > \.env\)`).FindString(read(t, "docs/quickstart.md"))
+	if command == "" || !strings.Contains(read(t, "deploy/compose.yaml"), command) {
+		t.Fatalf("the quick start creates .env with %q, want the command in compose.yaml's comment", command)
+	}
+
+	written := variables(run(t, "sh", "-c", `cd "$0" && `+command+" && cat .env", t.TempDir()), "")
+	for _, name := range []string{"GATEWAY_JWT_SECRET", "GATEWAY_ADMIN_PASSWORD"} {
+		if passed := compose(t).environment[name]; written[name] == "" || !strings.HasPrefix(passed, "${"+name+":") {
+			t.Errorf("%s: .env has %q and Compose passes %q, want a value and a reference to it", name, written[name], passed)
+		}
+	}
+	if written["GATEWAY_JWT_SECRET"] == written["GATEWAY_ADMIN_PASSWORD"] {
+		t.Error(".env has the same value for the secret and the password, want different ones")
 	}
 }
 

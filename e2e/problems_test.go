@@ -49,12 +49,3 @@ func TestProblems_AppearOnceOnEachAdminPage(t *testing.T) {
 		return strings.Contains(page, "All is well") && mentions(cut, "/readyz") == 0
 	})
 }
-
-func TestCheck_WarnsAboutUnprotectedAdminListener(t *testing.T) {
-	t.Parallel()
-	const warning = "isn't on loopback and has no password"
-	given := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.BoltURL(t), "GATEWAY_ADMIN_ADDR": ":9090"}
-	if r := harness.Call(t, given, "", "check", "--strict"); r.Code != 1 || !strings.Contains(r.Stderr, warning) {
-		t.Errorf("gateway check --strict: got %+v, want exit code 1 and the warning %q", r, warning)
-	}
-}

@@ -44,6 +44,8 @@ spec:
             - name: GATEWAY_STORE
               valueFrom:
                 secretKeyRef: {name: gateway-keys, key: store-url}
+            # To use the console or commands from other pods. kubectl port-forward and kubectl exec work without it.
+            # - {name: GATEWAY_ADMIN_PASSWORD, valueFrom: {secretKeyRef: {name: gateway-keys, key: admin-password}}}
             # To keep customers and their keys in a registry, see docs/registry.md.
             # - {name: GATEWAY_REGISTRY, valueFrom: {secretKeyRef: {name: gateway-keys, key: registry-url}}}
             # - {name: GATEWAY_REGISTRY_MANAGERS, value: 3d1f7b64-52c0-4e8a-b7d9-6a2e90c4f513}

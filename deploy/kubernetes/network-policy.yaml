@@ -1,5 +1,5 @@
-# Any client can reach the gateway, but only Prometheus can reach the admin port, which exposes every project's audit
-# history. Kubelet probes and kubectl port-forward always get through.
+# Any client can reach the gateway, but only Prometheus can reach the admin port, whose metrics name your projects.
+# Kubelet probes and kubectl port-forward always get through.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -124,7 +124,6 @@ func checkEdge(t *testing.T, manifests map[string]manifest) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings.AdminPasswordFile = "password" // the operator adds it
 	if warnings := ineffective.All(settings); len(warnings) > 0 {
 		t.Errorf("check --strict would fail: %q", warnings)
 	}

@@ -83,8 +83,8 @@ func TestOwnListeners_AreReportedAtStartupAndOnReload(t *testing.T) {
 		t.Errorf("at startup, want one warning with %q, got:\n%s", want, log)
 	}
 
-	must(t, os.WriteFile(policy, fmt.Appendf(nil, "routes: {/ops: {upstream: 'http://%s', auth: service_role}}", admin.Addr()), 0o600))
+	must(t, os.WriteFile(policy, fmt.Appendf(nil, "routes: {/ops: {upstream: 'http://%s', auth: service_role}}", public.Addr()), 0o600))
 	h.Reload()
-	want := admin.Addr().String() + " is the gateway's own address (GATEWAY_ADMIN_ADDR)"
+	want := "upstream of route /ops: " + public.Addr().String() + " is the gateway's own address (GATEWAY_ADDR)"
 	testkit.Eventually(t, "the reload logs: "+want, func() bool { return log.Count(want) > 0 })
 }

@@ -13,9 +13,7 @@ func TestCheck_WarnsIfAnUpstreamIsTheGateway(t *testing.T) {
 
 	s := clitest.CheckTerminal(t, app, map[string]string{"GATEWAY_UPSTREAM": running.URL, "GATEWAY_PROXY_AUTH": "required"})
 	s.Succeeds("check --strict")
-	for _, variable := range []string{"GATEWAY_ADDR", "GATEWAY_ADMIN_ADDR"} {
-		s.With(variable, running.Listener.Addr().String()).Fails("check --strict", "is the gateway's own address ("+variable+")")
-	}
+	s.With("GATEWAY_ADDR", running.Listener.Addr().String()).Fails("check --strict", "is the gateway's own address (GATEWAY_ADDR)")
 }
 
 // The gateway may listen elsewhere, and policy check doesn't read its addresses.

@@ -40,6 +40,37 @@ func TestAdmin_AcceptsOnlyKnownHosts(t *testing.T) {
 	}
 }
 
+func TestAdmin_GivesProxiedRequestsOnlyHealthAndMetricsUntilAPasswordIsSet(t *testing.T) {
+	get := func(g *clitest.Gateway, path, password string) int {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+g.AdminListener.Addr().String()+path, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		request.Header.Set("X-Forwarded-For", "203.0.113.9")
+		request.SetBasicAuth("admin", password)
+
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+		return response.StatusCode
+	}
+
+	withoutPassword := clitest.StartGateway(t, nil)
+	withPassword := clitest.StartGateway(t, map[string]string{"GATEWAY_ADMIN_PASSWORD": "sesame"})
+	public, private := [3]int{200, 200, 200}, [3]int{403, 401, 200}
+	for path, want := range map[string][3]int{
+		"/healthz": public, "/readyz": public, "/readyz/forwarding": public, "/metrics": public,
+		"/": private, "/audit": private, "/usage": private, "/keys": private, "/policy": private,
+	} {
+		got := [3]int{get(withoutPassword, path, "sesame"), get(withPassword, path, "guess"), get(withPassword, path, "sesame")}
+		if got != want {
+			t.Errorf("GET %s with no password set, a wrong one and the right one: got %v, want %v", path, got, want)
+		}
+	}
+}
+
 func TestAdmin_RefusesCrossOriginWrites(t *testing.T) {
 	g := clitest.StartGateway(t, nil)
 	for origin, want := range map[string]int{"http://attacker.example": http.StatusForbidden, "http://127.0.0.1:9090": http.StatusNotFound} {
