@@ -62,7 +62,8 @@ func TestAdmin_GivesProxiedRequestsOnlyHealthAndMetricsUntilAPasswordIsSet(t *te
 	public, private := [3]int{200, 200, 200}, [3]int{403, 401, 200}
 	for path, want := range map[string][3]int{
 		"/healthz": public, "/readyz": public, "/readyz/forwarding": public, "/metrics": public,
-		"/": private, "/audit": private, "/usage": private, "/keys": private, "/policy": private,
+		"/audit?project=6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11": private,
+		"/": private, "/usage": private, "/keys": private, "/policy": private,
 	} {
 		got := [3]int{get(withoutPassword, path, "sesame"), get(withPassword, path, "guess"), get(withPassword, path, "sesame")}
 		if got != want {
