@@ -10,7 +10,7 @@ import (
 // Many libraries sign refresh tokens with the same key and claims as access tokens. A refresh token lasts much longer,
 // and only its issuer knows whether a logout has revoked it, so it must not work as an access token.
 
-const refreshToken = "the credential is a refresh token; exchange it for an access token at its issuer, and send that instead"
+const onlyForRefresh = "the credential is a refresh token; exchange it for an access token at its issuer, and send that instead"
 
 // refreshType matches the usual names for a refresh token's type, in a claim or in the header.
 var refreshType = regexp.MustCompile(`(?i)^(refresh([-_ ]?token)?|(application/)?(rt|refresh)\+jwt)$`)

@@ -113,7 +113,7 @@ func (v *Verifier) readHeader(token string) (header, error) {
 		return header{}, refuse("the credential's header has a 'crit' field, but JWT extensions aren't supported")
 	}
 	if refreshType.MatchString(h.Type) {
-		return header{}, refuse(refreshToken)
+		return header{}, refuse(onlyForRefresh)
 	}
 	return h, nil
 }

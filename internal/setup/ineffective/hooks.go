@@ -58,7 +58,7 @@ func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
 				fmt.Sprintf("this program has no filter %s, so requests to every route that uses it get 500; %s", name, advice)))
 		}
 	}
-	f.truncate(0, "routes")
+	f.truncate(0)
 }
 
 // filters warns if a route's filters can never run, because neither that route nor any route that inherits them

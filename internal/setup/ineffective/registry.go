@@ -18,5 +18,5 @@ func (f *finder) registry() {
 			f.warnAt(route.Line, "route "+route.Prefix, "the gateway serves /registry itself while GATEWAY_REGISTRY is set; choose another prefix")
 		}
 	}
-	f.truncate(before, "routes")
+	f.truncate(before)
 }
