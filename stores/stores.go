@@ -96,14 +96,22 @@ func openLocks(settings configs.Settings, options store.Options) (store.Store, e
 		return pgstore.At(pgstore.Config{URL: url, RequireStandby: settings.PostgresRequireStandby})(options)
 	case configs.SchemeRedis, configs.SchemeRediss, configs.SchemeUnix:
 		return redisstore.At(redisstore.Config{
-			URL:         url,
-			Mode:        redisstore.Mode(settings.RedisMode),
-			TLS:         locksTLS(settings),
-			MinReplicas: settings.RedisMinReplicas,
-			Recovery:    cmp.Or(settings.RedisRecovery, redisstore.NoRecovery),
+			URL:           url,
+			Mode:          redisstore.Mode(settings.RedisMode),
+			TLS:           locksTLS(settings),
+			MinReplicas:   minReplicas(settings),
+			NoPersistence: !settings.RedisRequirePersistence,
+			Recovery:      cmp.Or(settings.RedisRecovery, redisstore.NoRecovery),
 		})(options)
 	}
 	return nil, errors.New("missing; get the settings from configs.Load")
+}
+
+func minReplicas(settings configs.Settings) int {
+	if settings.RedisConfirmationOff && settings.RedisMinReplicas == 0 {
+		return redisstore.NoConfirmation
+	}
+	return settings.RedisMinReplicas
 }
 
 // locksTLS returns the TLS settings for the Redis lock store, or nil if they're meant only for another Redis server.

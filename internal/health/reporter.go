@@ -6,3 +6,9 @@ type Reporter interface {
 	// Problems returns the current problems. It does no I/O.
 	Problems() []Problem
 }
+
+// Warner is implemented by stores that watch their server for risky setups.
+type Warner interface {
+	// Warnings returns the text of each current [SettingWarning]. It does no I/O.
+	Warnings() []string
+}

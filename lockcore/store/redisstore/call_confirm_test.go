@@ -5,6 +5,7 @@ import (
 	"io"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -113,7 +114,14 @@ func TestConfirmation_WritesToOldPrimaryDoNotEndLeases(t *testing.T) {
 func TestConfirmation_DoesNotBlockRequestCounting(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
-	s, client := openAt(t, Config{URL: server.URL(), MinReplicas: 1}, time.Hour, io.Discard), server.Client(t)
+	replicas := []*redistest.Server{startReplica(t, server), startReplica(t, server)}
+	s, client := openAt(t, Config{URL: server.URL()}, time.Hour, io.Discard), server.Client(t)
+	untilState(t, s, confirming)
+	do(t, server, "config set repl-timeout 3600")
+	for _, replica := range replicas {
+		replica.Signal(t, syscall.SIGSTOP)
+	}
+
 	for i := range pipelines {
 		go func() { _, _ = newWorker(uuid.New()).try(s, lockcore.Acquire) }() // blocks until the store is closed
 		testkit.Eventually(t, "a pipeline waits", func() bool {

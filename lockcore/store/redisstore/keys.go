@@ -14,6 +14,9 @@ var quotaKeys = [...]string{ratelimit.Locks: ":quota", ratelimit.Requests: ":req
 // primaryKey returns the key under which a primary stores its epoch, in the given probe project's slot.
 func primaryKey(probe uuid.UUID) string { return hashTag(probe) + ":primary" }
 
+// replicasKey returns the key of replicas.lua, in the given probe project's slot.
+func replicasKey(probe uuid.UUID) string { return hashTag(probe) + ":replicas" }
+
 // epochKeys returns the keys of epoch.lua.
 func epochKeys(probe uuid.UUID) []string {
 	return []string{primaryKey(probe), hashTag(probe) + ":lineage"}

@@ -13,8 +13,9 @@ import (
 //   - Replicas have to confirm lock operations. The call must not be delayed by that wait.
 //   - The charge has totals or a list of limits. Such requests can't be counted in advance, so each one needs its own
 //     call. If Redis is distant, lock commands would queue behind those calls.
-func (s *Store) usesCountClient(charge *ratelimit.Charge) bool {
-	return s.config.MinReplicas > 0 || charge.Totals != nil || charge.Limits.Len() > 0
+func (p *primary) usesCountClient(charge *ratelimit.Charge) bool {
+	s := p.store
+	return charge.Totals != nil || charge.Limits.Len() > 0 || s.replicasNeeded(s.replicationAt(p.addr)) > 0
 }
 
 // openCountClient returns the client for the calls that usesCountClient selects.

@@ -15,12 +15,13 @@ var errOnlyCounts = fmt.Errorf("%w (%w): the rate limit store doesn't hold locks
 // RateLimitsAt returns an opener for a store that only counts requests and refuses all lock commands. It's exported
 // only for use by the stores package.
 //
-// Losing counters is acceptable, so Redis may evict keys and needs no persistence. The MinReplicas and Recovery fields
-// are ignored. The store uses the same Redis keys as [At] but never touches the recovery keys, so it can share a server
-// with the lock store.
+// Losing counters is acceptable, so Redis may evict keys and needs no persistence. The MinReplicas, NoPersistence and
+// Recovery fields are ignored. The store uses the same Redis keys as [At] but never touches the recovery keys, so it can
+// share a server with the lock store.
 func RateLimitsAt(c Config) store.Opener {
 	c.Mode = cmp.Or(c.Mode, Single)
-	c.MinReplicas = 0
+	c.MinReplicas = NoConfirmation
+	c.NoPersistence = true
 	c.Recovery = NoRecovery
 
 	return func(o store.Options) (store.Store, error) {

@@ -1,0 +1,138 @@
+package redisstore
+
+import (
+	"context"
+	_ "embed"
+	"sync/atomic"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/project-locks/gateway/internal/wait"
+)
+
+//go:embed lua/replicas.lua
+var replicasSource string
+
+var replicasScript = clockScript + replicasSource
+
+// replicaState says whether a primary's lock operations wait for a replica when Config.MinReplicas is unset.
+//
+// Waiting keeps a primary that was cut off from granting locks that its successor grants too. But no holder may lose
+// its lock because one replica fails, so a primary waits only if it has a spare:
+//
+//	State       Replicas                                                            Lock operations
+//	none, one   fewer than two, only one responds, or they closed their connections  go on unconfirmed
+//	confirming  two have reported recently, and one responds                         wait for one
+//	silent      they were confirming and all fell silent, and none has returned      wait, and so fail
+//
+// Replicas that fall silent together may be on the other side of a partition, where one gets promoted. Nothing short of
+// a replica's return disproves that, so the silent state has no time limit and doesn't exempt renewals. It outlasts the
+// replicas' connections, which Redis drops after a minute. If they disappear while no gateway is watching, they may
+// have been dropped too, so that also counts as silence.
+//
+// replicas.lua applies the rule and records the state on the primary, where a restarted gateway finds it.
+type replicaState string
+
+const (
+	noReplica  replicaState = "none"
+	oneReplica replicaState = "one"
+	confirming replicaState = "confirming"
+	silent     replicaState = "silent"
+)
+
+func (s replicaState) waits() bool { return s == confirming || s == silent }
+
+// avoidSlotFor is how long a primary's record moves to its second hash slot after Redis redirected the first.
+const avoidSlotFor = time.Minute
+
+// replication is what the gateway knows about one primary's replicas. It's updated by a replicaCheck, which travels
+// with lock operations, so it costs no round trip. The probes keep it current while there are no lock requests.
+type replication struct {
+	latest      atomic.Value  // the replicaState from the last successful check
+	checked     wait.LastTime // when a check last succeeded
+	redirected  wait.LastTime // when Redis last redirected a check to another node
+	forbidsWait atomic.Bool   // Redis refused the last WAIT command
+}
+
+// replicationAt returns what is known about the primary at addr, which is empty outside a cluster.
+func (s *Store) replicationAt(addr string) *replication {
+	found, ok := s.replications.Load(addr)
+	if !ok {
+		found, _ = s.replications.LoadOrStore(addr, &replication{})
+	}
+	return found.(*replication) //nolint:errcheck,forcetypeassert // the map has no other values
+}
+
+// state returns the latest state, or "" before the first check.
+func (r *replication) state() replicaState {
+	state, _ := r.latest.Load().(replicaState)
+	return state
+}
+
+// isCheckDue reports whether the next pipeline should carry a check. In the silent state every one does, so that its
+// errors can name the way out and so that taking it works immediately.
+func (r *replication) isCheckDue() bool {
+	return !r.checked.IsWithin(checkInterval) || r.state() == silent
+}
+
+// replicasNeeded returns how many replicas have to confirm the next lock operation on a primary.
+func (s *Store) replicasNeeded(r *replication) int {
+	if r.state().waits() {
+		return 1
+	}
+	return max(0, s.config.MinReplicas)
+}
+
+// replicaCheck is a run of replicas.lua.
+type replicaCheck struct {
+	*redis.Cmd
+	key string
+}
+
+// newReplicaCheck returns a check for the primary at addr, or nil if that node owns no hash slot.
+func (s *Store) newReplicaCheck(ctx context.Context, addr string) *replicaCheck {
+	// In a cluster, the record is in the primary's first hash slot, unless that slot is migrating.
+	var key string
+	skipsFirst := s.replicationAt(addr).redirected.IsWithin(avoidSlotFor)
+	for project := range s.probesAt(ctx, addr) {
+		isFirst := key == ""
+		key = replicasKey(project)
+		if !isFirst || !skipsFirst {
+			break
+		}
+	}
+	if key == "" {
+		return nil
+	}
+
+	// Send the source, because a reply of NOSCRIPT would leave the state unknown.
+	return &replicaCheck{redis.NewCmd(ctx, "eval", replicasScript, 1, key), key}
+}
+
+// state returns the check's result, or "" if it failed or c is nil.
+func (c *replicaCheck) state() replicaState {
+	if c == nil {
+		return ""
+	}
+	state, _ := c.Text()
+	return replicaState(state)
+}
+
+// update stores what a pipeline revealed. A failed check leaves the state as it was.
+func (r *replication) update(c *confirmation) {
+	if c.wait != nil && (c.wait.Err() == nil || isForbidden(c.wait.Err())) {
+		r.forbidsWait.Store(c.wait.Err() != nil)
+	}
+	if c.replicas == nil {
+		return
+	}
+
+	if state := c.replicas.state(); state != "" {
+		r.latest.Store(state)
+		r.checked.Note()
+	}
+	if redis.HasErrorPrefix(c.replicas.Err(), "ASK") {
+		r.redirected.Note()
+	}
+}

@@ -1,0 +1,177 @@
+package redisstore
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// replicasWithInfo is replicas.lua with the reply to INFO in ARGV[1] and the time in ARGV[2].
+var replicasWithInfo = `local function clock() return ARGV[2] end
+local redis = {call = redis.call, error_reply = redis.error_reply, pcall = function() return ARGV[1] end}
+` + replicasSource
+
+func TestReplicas_Rule(t *testing.T) {
+	t.Parallel()
+	const loading, backupTool = "state=online,offset=0,lag=0", "state=online,offset=0,lag=3"
+	lag := func(seconds int) string { return fmt.Sprint("state=online,offset=4711,lag=", seconds) }
+
+	// step is what one check finds.
+	type step struct {
+		replicas   []string
+		after      int    // seconds since the previous step
+		id         string // the replication ID, if it has changed
+		hasBacklog string // "0" if the backlog is inactive
+		want       replicaState
+	}
+	sees := func(want replicaState, replicas ...string) step { return step{replicas: replicas, want: want} }
+	two := sees(confirming, lag(0), lag(1))
+	partitioned := sees(silent, lag(6), lag(7))
+
+	client := redistest.Start(t, "--appendonly", "no").Client(t)
+	for name, steps := range map[string][]step{
+		"a sole replica freezes":      {sees(oneReplica, lag(0)), sees(oneReplica, lag(3)), sees(oneReplica, lag(30)), sees(noReplica)},
+		"a sole replica resyncs":      {sees(oneReplica, lag(0)), sees(noReplica, "state=wait_bgsave,offset=0,lag=0"), sees(noReplica, loading)},
+		"a backup tool is no spare":   {sees(oneReplica, lag(0), backupTool), sees(oneReplica, lag(3), backupTool)},
+		"a loading one is no spare":   {two, sees(oneReplica, loading, lag(0)), sees(oneReplica, loading, lag(9))},
+		"one freezes, then the other": {two, sees(confirming, lag(4), lag(0)), sees(oneReplica, lag(5), lag(1)), sees(oneReplica, lag(9), lag(5))},
+		"one closes, one is silent":   {two, sees(oneReplica, lag(3))},
+		"one of three is lost":        {sees(confirming, lag(0), lag(0), lag(0)), sees(confirming, lag(50), lag(0), lag(1))},
+		"all close their connections": {two, {after: 15, want: noReplica}},
+		"all fall silent, a moment apart": {
+			two, sees(silent, lag(2), lag(3)), sees(silent, lag(3), lag(5)), sees(silent, lag(60)), sees(silent), {after: 1000, want: silent},
+		},
+		"the silence is noticed late":       {two, partitioned},
+		"they vanish while nobody looks":    {two, {after: 70, want: silent}},
+		"watching keeps the record fresh":   {two, {replicas: two.replicas, after: 70, want: confirming}, sees(noReplica)},
+		"one returns":                       {two, partitioned, sees(silent, loading), sees(oneReplica, lag(0)), sees(noReplica)},
+		"both return":                       {two, partitioned, two},
+		"a replica is promoted":             {two, {id: "b", after: 70, want: noReplica}},
+		"a silent replica is promoted":      {two, partitioned, {id: "b", want: noReplica}},
+		"a confirming primary restarts":     {two, {id: "b", hasBacklog: "0", after: 70, want: noReplica}},
+		"an isolated primary frees backlog": {two, partitioned, {id: "b", hasBacklog: "0", after: 3600, want: silent}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			now := 1_800_000_000
+			for i, s := range steps {
+				now += s.after
+				info := "# Replication\r\nrole:master\r\n"
+				for n, replica := range s.replicas {
+					info += fmt.Sprintf("slave%d:ip=192.0.2.1,port=6379,%s\r\n", n, replica)
+				}
+				info += fmt.Sprintf("master_replid:%s\r\nrepl_backlog_active:%s\r\n", cmp.Or(s.id, "a"), cmp.Or(s.hasBacklog, "1"))
+
+				got, err := client.Eval(t.Context(), replicasWithInfo, []string{name}, info, now).Text()
+				if replicaState(got) != s.want {
+					t.Fatalf("step %d, with the replicas %q: got the state %q and error %v, want %q", i+1, s.replicas, got, err, s.want)
+				}
+			}
+		})
+	}
+}
+
+// untilState probes a store that isn't a cluster until it knows that its primary is in the given state.
+func untilState(t *testing.T, s *Store, want replicaState) {
+	t.Helper()
+	testkit.Eventually(t, "the replicas' state is "+string(want), func() bool {
+		_ = ping(s) // fails if the replicas are silent
+		return s.replicationAt("").state() == want
+	})
+}
+
+func TestDefaultConfirmation_StopsAnIsolatedPrimaryUntilTheWayOut(t *testing.T) {
+	t.Parallel()
+	primary := redistest.Start(t)
+	replicas := []*redistest.Server{startReplica(t, primary), startReplica(t, primary)}
+	s := openAt(t, Config{URL: primary.URL()}, timeout, io.Discard)
+	untilState(t, s, confirming)
+	holder := newWorker(uuid.New()).acquires(t, s)
+
+	for _, replica := range replicas {
+		replica.Signal(t, syscall.SIGSTOP)
+	}
+	holder.unconfirmed(t, s, lockcore.Renew, primary)
+	testkit.Eventually(t, "the gateway notices the silence", func() bool {
+		newWorker(uuid.New()).unconfirmed(t, s, lockcore.Acquire, primary)
+		return s.replicationAt("").state() == silent
+	})
+
+	do(t, primary, "client kill type replica") // as Redis does after repl-timeout
+	restarted := openAt(t, Config{URL: primary.URL()}, timeout, io.Discard)
+	err := ping(restarted)
+	if !errors.Is(err, errUnconfirmed) {
+		t.Fatalf("a restarted gateway's probe: got error %v, want %q", err, errUnconfirmed)
+	}
+	newWorker(uuid.New()).unconfirmed(t, restarted, lockcore.Acquire, primary)
+	newWorker(uuid.New()).acquires(t, openAt(t, Config{URL: primary.URL(), MinReplicas: NoConfirmation}, timeout, io.Discard))
+
+	advice := health.StoreUnavailable.Of(err)[0].Advice
+	_, wayOut, _ := strings.Cut(advice, "redis-cli ")
+	if manual, err := os.ReadFile("../../../docs/redis.md"); wayOut == "" || !strings.Contains(string(manual), wayOut) {
+		t.Fatalf("the advice is %q, want a command that is also in the manual (error %v)", advice, err)
+	}
+	do(t, primary, strings.ReplaceAll(wayOut, "'", ""))
+	untilState(t, restarted, noReplica)
+	holder.gets(t, restarted, lockcore.Renew, lockcore.Extended)
+}
+
+func TestDefaultConfirmation_GoesOnAsReplicasAreLost(t *testing.T) {
+	t.Parallel()
+	primary := redistest.Start(t)
+	first, second := startReplica(t, primary), startReplica(t, primary)
+	s := openAt(t, Config{URL: primary.URL()}, timeout, io.Discard)
+	untilState(t, s, confirming)
+	holder := newWorker(uuid.New()).acquires(t, s)
+	wantWarning(t, s, "")
+
+	first.Signal(t, syscall.SIGSTOP)
+	testkit.Eventually(t, "the gateway stops waiting", func() bool {
+		holder.gets(t, s, lockcore.Renew, lockcore.Extended)
+		time.Sleep(50 * time.Millisecond)
+		return s.replicationAt("").state() == oneReplica
+	})
+	wantWarning(t, s, oneReplicaWarning)
+
+	second.Signal(t, syscall.SIGSTOP)
+	holder.gets(t, s, lockcore.Renew, lockcore.Extended)
+}
+
+func TestDefaultConfirmation_GoesOnIfWaitIsForbidden(t *testing.T) {
+	t.Parallel()
+	for name, args := range map[string]string{"ACL": "--user default on nopass ~* &* +@all -wait", "renamed": "--rename-command wait hidden"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			primary := redistest.Start(t, strings.Fields(args)...)
+			startReplica(t, primary)
+			startReplica(t, primary)
+			s := openAt(t, Config{URL: primary.URL()}, timeout, io.Discard)
+			untilState(t, s, confirming)
+
+			newWorker(uuid.New()).acquires(t, s)
+			wantWarning(t, s, forbiddenWaitWarning)
+			lines, err := s.Durability(t.Context())
+			must(t, err)
+			wantText(t, lines, "let the gateway's user run WAIT")
+		})
+	}
+}
+
+func wantWarning(t *testing.T, s *Store, want string) {
+	t.Helper()
+	if got := strings.Join(s.Warnings(), "\n"); got != want {
+		t.Errorf("the store's warnings: got %q, want %q", got, want)
+	}
+}
