@@ -94,8 +94,8 @@ func TestCheck(t *testing.T) {
 			t.Errorf("gateway check: got exit code %d, stdout %q, stderr %q; want success and the store's URL", r.Code, r.Stdout, r.Stderr)
 		}
 	}
-	s["GATEWAY_STORE"] = harness.StartRedis(t).URL()
-	if r := harness.Call(t, s, "", "check"); r.Code != 0 || !strings.Contains(r.Stderr, "appendonly") {
+	s["GATEWAY_STORE"] = harness.StartVolatileRedis(t).URL()
+	if r := harness.Call(t, s, "", "check"); r.Code != 0 || !strings.Contains(r.Stderr, "acquires from other machines get 503: set appendonly") {
 		t.Errorf("Redis without persistence: exit code %d, stderr %q; want a warning", r.Code, r.Stderr)
 	}
 	s["GATEWAY_STORE"] = "redis://127.0.0.1:1"

@@ -53,7 +53,7 @@ func TestRedis_KilledAndRestarted(t *testing.T) {
 
 func TestRedis_StartsAfterTheGateway(t *testing.T) {
 	t.Parallel()
-	redis := harness.StartRedis(t)
+	redis := harness.StartVolatileRedis(t)
 	redis.Kill()
 	o := fixture.NewOutage(t, redis)
 	wantUnavailable(t, o, harness.Acquire("key", uuid.New(), 60), "not_applied")

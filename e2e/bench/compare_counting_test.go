@@ -51,7 +51,7 @@ func newCountingBench(t *testing.T) countingBench {
 
 // start starts a gateway, and adds delay to each round trip to its Redis.
 func (b countingBench) start(path string, delay time.Duration, given harness.Settings) server {
-	redis := harness.StartRedis(b.t)
+	redis := harness.StartVolatileRedis(b.t)
 	given["GATEWAY_STORE"] = redis.URL()
 	if delay > 0 {
 		given["GATEWAY_STORE"] = "redis://" + relay.Distant(b.t, redis.Addr, delay)

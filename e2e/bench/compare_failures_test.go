@@ -27,7 +27,7 @@ func compareRecentFailures(t *testing.T) {
 	printRow("recent failures, at 4,400 events a second", "median time", "gateway's CPU", "store's CPU")
 	for _, percent := range []int{1, 50} { // 1% hits the limit on events, and 50% hits the limit on failures
 		t.Run(fmt.Sprint("redis-", percent), func(t *testing.T) {
-			redis := harness.StartRedis(t)
+			redis := harness.StartVolatileRedis(t)
 			writeFailures(t, redisstore.Config{URL: redis.URL()}, percent)
 			measureRecentFailures(t, fmt.Sprintf("Redis, %d %% fail", percent), redis.URL(), pidOf(t, redis))
 		})

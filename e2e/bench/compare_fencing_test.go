@@ -45,7 +45,7 @@ type fencingBench struct {
 
 // start starts a gateway with its own Redis. It appends fields to the job route's settings.
 func (b fencingBench) start(path, fields string, isFenced bool) server {
-	redis := harness.StartRedis(b.t)
+	redis := harness.StartVolatileRedis(b.t)
 	policy := `routes: {/: {auth: service_role}, "/jobs/{id}/*": {auth: service_role` + fields + "}}"
 	settings := harness.Settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_POLICY_FILE": harness.WriteFile(b.t, "policy.yaml", policy)}
 	maps.Copy(settings, b.shared)

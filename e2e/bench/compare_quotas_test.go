@@ -50,7 +50,7 @@ const smallQuota = 100_000
 func (b countingBench) startWithPlan(path string, quota int) (server, *redistest.Server) {
 	policy := fmt.Sprintf("default: {requests_per_minute: 60000, credits_per_month: %d, locks_per_minute: 1000000}\n"+
 		"routes: {/: {auth: required, cost: 1}}", quota)
-	redis := harness.StartRedis(b.t)
+	redis := harness.StartVolatileRedis(b.t)
 	given := harness.Settings{
 		"GATEWAY_STORE":         redis.URL(),
 		"GATEWAY_POLICY_FILE":   harness.WriteFile(b.t, "policy.yaml", policy),

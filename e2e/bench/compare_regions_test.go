@@ -75,7 +75,7 @@ func newRegionsBench(t *testing.T, onPostgres, countsInRegion bool) regionsBench
 		server := pgtest.Start(t)
 		url, addr = server.URL(), server.Addr
 	} else {
-		server := harness.StartRedis(t)
+		server := harness.StartVolatileRedis(t)
 		url, addr = server.URL(), server.Addr
 	}
 
@@ -91,7 +91,7 @@ func newRegionsBench(t *testing.T, onPostgres, countsInRegion bool) regionsBench
 	far["GATEWAY_STORE"] = strings.Replace(url, addr, relay.Distant(t, addr, regionsApart), 1)
 	far["GATEWAY_STORE_TIMEOUT"] = "5s"
 	if countsInRegion {
-		far["GATEWAY_RATE_LIMIT_STORE"] = harness.StartRedis(t).URL()
+		far["GATEWAY_RATE_LIMIT_STORE"] = harness.StartVolatileRedis(t).URL()
 	}
 	for range 4 {
 		b.distant = append(b.distant, harness.Start(t, far))

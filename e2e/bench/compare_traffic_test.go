@@ -44,7 +44,7 @@ type trafficBench struct {
 }
 
 func newTrafficBench(t *testing.T, endpoints []fixture.MadeUpEndpoint) trafficBench {
-	store := harness.StartRedis(t).URL()
+	store := harness.StartVolatileRedis(t).URL()
 	fixture.InventTraffic(t, store, reportEvents, endpoints, uuid.New(), uuid.New(), uuid.New())
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_STORE": store, "GATEWAY_REDIS_RECOVERY": "0", "GATEWAY_UPSTREAM": "http://127.0.0.1:1", // gets no request

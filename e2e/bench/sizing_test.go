@@ -100,7 +100,7 @@ func memoryPerForwardedRequest(t *testing.T) float64 {
 // redisMemoryPerLease returns the bytes of Redis memory per lease. Each lock has a 36-character key and belongs to the
 // project that next returns.
 func redisMemoryPerLease(t *testing.T, next func() uuid.UUID) int {
-	redis := harness.StartRedis(t)
+	redis := harness.StartVolatileRedis(t)
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_STORE":         redis.URL(),
 		"GATEWAY_AUDIT_HISTORY": "memory",

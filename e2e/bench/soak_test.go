@@ -48,7 +48,7 @@ func TestSoak(t *testing.T) {
 	upstream := httptest.NewServer(http.HandlerFunc(s.respond))
 	t.Cleanup(upstream.Close)
 	s.gateway = harness.Start(t, harness.Settings{
-		"GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": upstream.URL, "GATEWAY_STORE": harness.StartRedis(t).URL(),
+		"GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": upstream.URL, "GATEWAY_STORE": harness.StartVolatileRedis(t).URL(),
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "default: {locks_per_minute: 1000000}\n"),
 		"GATEWAY_AUDIT_LOG":   harness.WriteFile(t, "audit.log", ""), // too large to keep in memory
 	})

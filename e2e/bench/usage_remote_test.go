@@ -37,7 +37,7 @@ func TestScale_QuotasWithARemoteRedis(t *testing.T) {
 	isExhausted := func(customer int) bool { return customer%10 == 0 }
 	testkit.AvoidMidnight(length + 2*harness.MaxWait)
 
-	redis := harness.StartRedis(t)
+	redis := harness.StartVolatileRedis(t)
 	g := harness.New(t, harness.Settings{
 		"GATEWAY_STORE":    "redis://" + relay.Distant(t, redis.Addr, 80*time.Millisecond),
 		"GATEWAY_UPSTREAM": "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address,
@@ -101,7 +101,7 @@ func TestScale_NewQuotasWithARemoteRedis(t *testing.T) {
 	daysAgo := func(days int) time.Time { return time.Now().UTC().AddDate(0, 0, -days) }
 
 	const routes = "routes: {/: {auth: required}}\n"
-	redis := harness.StartRedis(t)
+	redis := harness.StartVolatileRedis(t)
 	fleet, s := fixture.NewEmptyFleet(t, "redis://"+relay.Distant(t, redis.Addr, 80*time.Millisecond), harness.BoltURL(t))
 	s["GATEWAY_UPSTREAM"] = "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address
 	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", routes)

@@ -109,7 +109,7 @@ func TestScale_MonthOfManyProjects(t *testing.T) {
 	testkit.Long(t)
 	for name, open := range map[string]func(*testing.T) (string, audit.Keeper){
 		"redis": func(t *testing.T) (string, audit.Keeper) {
-			url := harness.StartRedis(t).URL()
+			url := harness.StartVolatileRedis(t).URL()
 			return url, redisstore.Config{URL: url}
 		},
 		"postgres": func(t *testing.T) (string, audit.Keeper) {
@@ -145,7 +145,7 @@ func TestCompareBackup(t *testing.T) {
 	if !*compare {
 		t.Skip("a benchmark; run it with make compare")
 	}
-	url := harness.StartRedis(t).URL()
+	url := harness.StartVolatileRedis(t).URL()
 	fillDays(t, redisstore.Config{URL: url}, time.Now().AddDate(0, 0, -399), time.Now(), 1000)
 
 	began := time.Now()

@@ -74,20 +74,20 @@ func fillRedis(r *round) {
 	r.redis.do(r.redis.primary, "config", "set", "maxmemory", 0)
 }
 
-// dataDir returns the directory that holds the primary's keys. It doesn't contain the cluster configuration.
-func dataDir(r *round) string {
-	config, err := r.redis.primary.Client(r.t).ConfigGet(r.t.Context(), "dir").Result()
+// dataDir returns the directory that holds a server's keys. It doesn't contain the cluster configuration.
+func dataDir(r *round, server *redistest.Server) string {
+	config, err := server.Client(r.t).ConfigGet(r.t.Context(), "dir").Result()
 	must(r.t, err)
 	return filepath.Join(config["dir"], "appendonlydir")
 }
 
 func restartEmpty(r *round) {
-	data := dataDir(r)
+	data := dataDir(r, r.redis.primary)
 	restartRedis(r, func() { must(r.t, os.RemoveAll(data)) })
 }
 
 func restoreSnapshot(r *round) {
-	data, snapshot := dataDir(r), r.t.TempDir()
+	data, snapshot := dataDir(r, r.redis.primary), r.t.TempDir()
 	must(r.t, os.CopyFS(snapshot, os.DirFS(data)))
 	r.addHolders()
 	r.sleep(0, 2*time.Second)

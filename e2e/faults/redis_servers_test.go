@@ -30,6 +30,7 @@ func (d *deployment) protectRedis() {
 	switch {
 	case !d.protected:
 		d.settings["GATEWAY_REDIS_RECOVERY"] = "0"
+		d.settings["GATEWAY_REDIS_MIN_REPLICAS"] = "0"
 	case d.confirmed:
 		d.settings["GATEWAY_REDIS_MIN_REPLICAS"] = "1"
 	case quick():

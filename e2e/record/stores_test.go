@@ -3,6 +3,7 @@ package record
 import (
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -54,6 +55,7 @@ func postgresStore(t *testing.T) store {
 func redisStore(t *testing.T) store {
 	dir := t.TempDir()
 	server := startFutureRedis(t, dir)
+	addTwoReplicas(t, server)
 
 	markUsage := func(r *recording) {
 		key := "{audit}{usage}:changes:day:" + time.Now().UTC().Format(time.DateOnly)
@@ -69,6 +71,21 @@ func redisStore(t *testing.T) store {
 		r.listBalances()
 	}
 	return store{name: "redisstore", url: server.URL(), registryURL: harness.BoltURL(t), hasFutureClock: true, markUsage: markUsage, save: save}
+}
+
+// addTwoReplicas returns once two replicas are ready to confirm, so that the gateway records their state.
+func addTwoReplicas(t *testing.T, primary *redistest.Server) {
+	client := primary.Client(t)
+	must(t, client.ConfigSet(t.Context(), "repl-diskless-sync-delay", "0").Err())
+	must(t, client.ConfigSet(t.Context(), "repl-ping-replica-period", "1").Err()) // raises the offsets above 0
+	for range 2 {
+		redistest.Start(t, "--replicaof", strings.Replace(primary.Addr, ":", " ", 1))
+	}
+
+	isReady := regexp.MustCompile(`state=online,offset=[1-9]`)
+	testkit.Eventually(t, "two replicas are in sync", func() bool {
+		return len(isReady.FindAllString(client.Info(t.Context(), "replication").Val(), -1)) == 2
+	})
 }
 
 // startFutureRedis starts a server with its data in dir and its clock set by testdata/clock.c.

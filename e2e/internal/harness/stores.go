@@ -13,8 +13,14 @@ import (
 // BoltURL returns the URL of an empty local store.
 func BoltURL(t testing.TB) string { return "bolt://" + filepath.Join(t.TempDir(), "locks.db") }
 
-// StartRedis starts a Redis server that writes nothing to disk.
-func StartRedis(t testing.TB) *redistest.Server { return redistest.Start(t, "--appendonly", "no") }
+// StartRedis starts a Redis server with an append-only file.
+func StartRedis(t testing.TB) *redistest.Server { return redistest.Start(t) }
+
+// StartVolatileRedis starts a Redis server that writes nothing to disk. Gateways warn about it, and refuse acquires that
+// come through a proxy.
+func StartVolatileRedis(t testing.TB) *redistest.Server {
+	return redistest.Start(t, "--appendonly", "no")
+}
 
 // EachStore runs a test on a gateway with each kind of store, in parallel.
 func EachStore(t *testing.T, test func(t *testing.T, g *Gateway)) {
