@@ -26,19 +26,3 @@ local function take(window, limit, reserve, holder, now)
   end
   return window, true
 end
-
--- take_caller is like take, but also enforces a per-caller limit. Like deprecated.lua, it's kept only for third-party scripts.
---
--- take_caller(caller, window, limit, reserve, holder, now) -> window, admitted, used
---   caller  {limit =, used =, callers =}: the caller's limit, its request count in this window, and the number of
---           callers that the project has in this window
---   used    the caller's updated request count
-
-local MAX_CALLERS = 100000
-
-local function take_caller(caller, window, limit, reserve, holder, now)
-  if caller.used >= caller.limit then return take(window, UNLIMITED, 0, false, now), false, caller.used end
-  local after, admitted = take(window, limit, reserve, holder, now)
-  local counted = admitted and (caller.used > 0 or caller.callers < MAX_CALLERS)
-  return after, admitted, caller.used + (counted and 1 or 0)
-end

@@ -12,7 +12,6 @@ type Sized[K comparable, V any] interface {
 	Add(key K, value V)
 	Get(key K) (value V, ok bool)
 	Remove(key K)
-	Purge()
 }
 
 // NewSized returns a cache that allocates memory only as it fills. bytesOf must always return the same size for a value.
@@ -64,10 +63,4 @@ func (c *sizedCache[K, V]) Remove(key K) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.entries.Remove(key)
-}
-
-func (c *sizedCache[K, V]) Purge() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.entries.Purge()
 }

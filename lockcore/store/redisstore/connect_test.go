@@ -1,12 +1,14 @@
 package redisstore
 
 import (
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -26,7 +28,7 @@ func TestOpen_RejectsInvalidURLWithoutQuotingIt(t *testing.T) {
 		"master_name in cluster mode":      {"redis://:s3cret@host?master_name=locks", Cluster},
 		"sentinel mode without its option": {"redis://:s3cret@host?sentinel_password=s3cret", Sentinel},
 	} {
-		s, err := Open(test.url, test.mode, timeout, nil)
+		s, err := open(Config{URL: test.url, Mode: test.mode}, store.Options{Timeout: timeout, Logger: slog.Default()})
 		if err == nil {
 			_ = s.Close()
 			t.Errorf("%s: Open accepted %s, want an error", name, test.url)
