@@ -56,7 +56,7 @@ func TestKeysDigest_IsStableAcrossReleasesAndIgnoresURLKeys(t *testing.T) {
 	defer server.Close()
 
 	log := slog.New(slog.DiscardHandler)
-	own := must(auth.OpenKeyURLWith(server.URL, log))
+	own := must(auth.OpenKeyURL(server.URL, log))
 	issuers := auth.NewIssuers(log)
 	t.Cleanup(func() { _ = errors.Join(own.Close(), issuers.Close()) })
 

@@ -73,12 +73,7 @@ type KeyURLStatus struct {
 // OpenKeyURL starts fetching the key set at a URL that [ParseKeyURL] accepts.
 // It waits up to a second for the first set. A failed fetch isn't an error: it
 // is logged and retried.
-func OpenKeyURL(address string) (*KeyURL, error) {
-	return OpenKeyURLWith(address, slog.Default())
-}
-
-// OpenKeyURLWith is [OpenKeyURL] with a logger.
-func OpenKeyURLWith(address string, log *slog.Logger) (*KeyURL, error) {
+func OpenKeyURL(address string, log *slog.Logger) (*KeyURL, error) {
 	return openKeyURL(address, newKeyClient(), log)
 }
 

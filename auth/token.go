@@ -74,7 +74,7 @@ func (v *Verifier) hasExpired(t token) bool {
 	var c struct {
 		ExpiresAt date `json:"exp"`
 	}
-	return v.peek(t, &c) && Principal{ExpiresAt: c.ExpiresAt.Time}.Expired((*v.now)())
+	return v.peek(t, &c) && Principal{ExpiresAt: c.ExpiresAt.Time}.Expired(v.now())
 }
 
 // readClaims parses the payload, and verifies the signature, exp and nbf. It refuses a token as expired only if

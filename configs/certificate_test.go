@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"log/slog"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -14,7 +15,7 @@ import (
 func openPair(t *testing.T, pair certtest.Pair) (c *Certificate, certFile, keyFile string) {
 	t.Helper()
 	certFile, keyFile = file(t, "tls.crt", pair.Cert), file(t, "tls.key", pair.Key)
-	c, err := OpenCertificate(certFile, keyFile)
+	c, err := OpenCertificate(certFile, keyFile, slog.Default())
 	if err != nil {
 		t.Fatal(err)
 	}

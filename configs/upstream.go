@@ -1,9 +1,6 @@
 package configs
 
 import (
-	"cmp"
-	"net"
-	"net/url"
 	"strings"
 
 	"github.com/project-locks/gateway/internal/transport/upstream"
@@ -18,12 +15,6 @@ type UpstreamURL struct {
 
 // IsSet reports whether an upstream is configured.
 func (u UpstreamURL) IsSet() bool { return u.Host != "" }
-
-// Address returns the host and port to connect to. If there are several instances, it uses the first.
-func (u UpstreamURL) Address() string {
-	host := url.URL{Host: upstream.URL(u).Hosts()[0]}
-	return net.JoinHostPort(host.Hostname(), cmp.Or(host.Port(), u.Scheme)) // without a port, "http" or "https" works as a service name
-}
 
 // String returns the URL, or "" if no upstream is configured.
 func (u UpstreamURL) String() string {

@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -29,7 +30,7 @@ func withStaleKeySet(t *testing.T, now func() time.Time) *auth.Cache {
 	}))
 	t.Cleanup(server.Close)
 
-	keys, err := auth.OpenKeyURL(server.URL)
+	keys, err := auth.OpenKeyURL(server.URL, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,7 +32,7 @@ func TestRecheck_EndsAStreamWhoseKeyIsNotInTheSet(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	keys, err := auth.OpenKeyURLWith(server.URL, slog.New(slog.DiscardHandler))
+	keys, err := auth.OpenKeyURL(server.URL, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestRecheck_EndsAStreamWhoseKeyIsNotInTheSet(t *testing.T) {
 	credential, _ := token.SignedString(private)
 	r := &Record{Caller: Caller{Principal: auth.Principal{Kind: auth.ServiceRole, Project: uuid.New()}}, credential: []byte(credential)}
 	a := &Admission{Credentials: cache, Policy: func() *policy.Policy { return nil }}
-	if reason := a.Recheck(r)(policy.Route{Auth: "required"}); reason != "credential no longer accepted" {
+	if reason, _ := a.RecheckResponse(r)(policy.Route{Auth: "required"}); reason != "credential no longer accepted" {
 		t.Errorf("rechecking a token with an unknown key: got reason %q, want \"credential no longer accepted\"", reason)
 	}
 }

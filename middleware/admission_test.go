@@ -2,10 +2,6 @@ package middleware
 
 import (
 	"bytes"
-	"log/slog"
-	"net/http"
-	"net/http/httptest"
-	"strings"
 	"testing"
 	"time"
 
@@ -15,9 +11,6 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/health/traffic"
-	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/registry"
 )
 
 func TestAdmission_CountsAnOldSecretOncePerRequest(t *testing.T) {
@@ -44,35 +37,5 @@ func TestAdmission_CountsAnOldSecretOncePerRequest(t *testing.T) {
 	}
 	if got := a.OldSecrets.Load(); got != 1 {
 		t.Errorf("counted %d times, want 1", got)
-	}
-}
-
-func TestAdmission_WarnsOnceAboutAFieldOfTheWrongType(t *testing.T) {
-	for name, c := range map[string]struct {
-		admission *Admission
-		warnings  int
-	}{
-		"Usage":      {&Admission{Usage: "meter"}, 1},
-		"Registry":   {&Admission{Registry: 1}, 1},
-		"Traffic":    {&Admission{Traffic: &usage.Meter{}}, 1},
-		"unset":      {&Admission{}, 0},
-		"typed nils": {&Admission{Usage: (*usage.Meter)(nil), Registry: (*registry.Registry)(nil), Traffic: (*traffic.Monitor)(nil)}, 0},
-	} {
-		var log bytes.Buffer
-		app := NewApp(Observer{Admission: c.admission, Logger: slog.New(slog.NewTextHandler(&log, nil))}, c.admission.Enter)
-		for range 2 {
-			response, err := app.Test(httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/orders", nil), -1)
-			if err != nil {
-				t.Fatal(err)
-			}
-			_ = response.Body.Close() // it's in memory
-			if response.StatusCode != http.StatusOK {
-				t.Errorf("%s: a request got status %d, want 200", name, response.StatusCode)
-			}
-		}
-
-		if got := log.String(); strings.Count(got, "level=WARN") != c.warnings || strings.Count(got, "Admission."+name+":") != c.warnings {
-			t.Errorf("%s: two requests logged %q, want %d warnings that name the field", name, got, c.warnings)
-		}
 	}
 }

@@ -9,12 +9,14 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/audit/auditlog"
 )
 
 // lookup queries the audit lines.
 func (f *fixture) lookup(query string) (status int, contentType, body string) {
 	recorder := httptest.NewRecorder()
-	f.records.ServeHTTP(recorder, httptest.NewRequestWithContext(f.t.Context(), http.MethodGet, "/audit?"+query, nil))
+	auditlog.Search{Archive: f.records.archive}.ServeHTTP(recorder, httptest.NewRequestWithContext(f.t.Context(), http.MethodGet, "/audit?"+query, nil))
 	return recorder.Code, recorder.Header().Get("Content-Type"), recorder.Body.String()
 }
 

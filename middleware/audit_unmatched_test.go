@@ -19,7 +19,7 @@ import (
 func newObservedFixture(t *testing.T) *fixture {
 	t.Helper()
 	f := newFixture(t, released)
-	f.app = NewApp(Observer{Audit: f.records, Admission: f.locks.Admission}, nil)
+	f.app = NewApp(Observer{Audit: f.records.Audit, Admission: f.locks.Admission}, nil)
 	f.locks.AddRoutes(f.app)
 	return f
 }

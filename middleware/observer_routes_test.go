@@ -11,7 +11,7 @@ import (
 // reportForwarded returns a function that reports one forwarded request. routes may be nil.
 func reportForwarded(routes *telemetry.Routes) func() {
 	requests := telemetry.NewRequests()
-	telemetry.AttachRoutes(requests, routes)
+	requests.AttachRoutes(routes)
 
 	r := &Record{Operation: telemetry.Forward, Status: 200, Route: "/v2/orders", Upstream: "orders.internal:8080", Duration: time.Second}
 	r.SetTimes(0, time.Millisecond)

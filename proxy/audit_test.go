@@ -32,8 +32,8 @@ func startStrictGateway(t *testing.T) *strictGateway {
 	g.key = "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: g.project, KeyID: "k"})
 
 	// Serve the same proxy from a second app that uses the strict log.
-	g.audit = middleware.NewAudit(g.log, middleware.AuditConfig{Strict: true, Logger: slog.New(slog.DiscardHandler)})
-	app := middleware.NewApp(middleware.Observer{Audit: g.audit}, g.proxy.Handle)
+	g.audit = newKeptAudit(g.log, middleware.AuditConfig{Strict: true, Logger: slog.New(slog.DiscardHandler)})
+	app := middleware.NewApp(middleware.Observer{Audit: g.audit.Audit}, g.proxy.Handle)
 	listener := listen(t)
 	g.addr = listener.Addr().String()
 

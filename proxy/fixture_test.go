@@ -46,7 +46,7 @@ type gateway struct {
 	app   *fiber.App
 	proxy *proxy.Proxy
 	store *stubStore
-	audit *middleware.Audit // nil unless AuditForwarded is set
+	audit keptAudit // zero unless AuditForwarded is set
 
 	verifier *auth.Verifier
 	issuers  *auth.Issuers
@@ -90,10 +90,10 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 		Store: g.store, StoreTimeout: testTimeout, Refusals: telemetry.NewRefusals(time.Now),
 	}, nil)
 	if settings.AuditForwarded != "" {
-		g.audit = middleware.NewAudit(io.Discard, middleware.AuditConfig{Forwarded: settings.AuditForwarded})
+		g.audit = newKeptAudit(io.Discard, middleware.AuditConfig{Forwarded: settings.AuditForwarded})
 		t.Cleanup(func() { _ = g.audit.Close(context.Background()) })
 	}
-	g.app = middleware.NewApp(middleware.Observer{Requests: telemetry.NewRequests(), Audit: g.audit}, g.proxy.Handle)
+	g.app = middleware.NewApp(middleware.Observer{Requests: telemetry.NewRequests(), Audit: g.audit.Audit}, g.proxy.Handle)
 	g.offerHTTP2(listener)
 	testkit.ServeApp(t, g.app, listener)
 	t.Cleanup(func() {

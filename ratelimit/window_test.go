@@ -38,7 +38,7 @@ func TestRetryAfter_ReachesTheNextWindow(t *testing.T) {
 	} {
 		now := storetest.T.Add(c.into)
 		_, r := ratelimit.Take(ratelimit.Window{}, ratelimit.Charge{Limit: 1}, false, now)
-		if got := r.RetryAfter(now); got != c.want {
+		if got := ratelimit.CeilSeconds(r.Reset.Sub(now)); got != c.want {
 			t.Errorf("%v into the window: Retry-After %d, want %d", c.into, got, c.want)
 		}
 		if slept := now.Add(time.Duration(c.want) * time.Second); slept.Before(r.Reset) {

@@ -31,13 +31,10 @@ type Status struct {
 
 // Open reads the policy file and watches it until Close is called. It returns the same errors as [Read]. If path is
 // empty, the default policy applies.
-func Open(path string) (*File, error) {
-	return OpenWith(path, slog.Default(), func(*Policy) error { return nil })
-}
-
-// OpenWith is like [Open] but takes a logger. It calls prepare with each version of the policy just before that version
-// takes effect. If prepare returns an error, the version is rejected.
-func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File, error) {
+//
+// Open calls prepare with each version of the policy just before that version takes effect. If prepare returns an
+// error, the version is rejected.
+func Open(path string, log *slog.Logger, prepare func(*Policy) error) (*File, error) {
 	f := &File{path: path}
 	if path == "" {
 		return f, nil

@@ -194,17 +194,6 @@ func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
 	return limits
 }
 
-// ExplainRoutes is like ExplainRouteLimits but returns only per-route requests_per_minute limits, with Field set to the
-// route's prefix.
-func (p *Policy) ExplainRoutes(plan string) (limits []Explanation) {
-	for _, limit := range p.ExplainRouteLimits(plan) {
-		if limit.Field == limitdef.RequestsPerMinute && !limitdef.IsGroup(limit.Scope) {
-			limits = append(limits, Explanation{limit.Scope, limit.Value, limit.Source})
-		}
-	}
-	return limits
-}
-
 // ExplainLimits returns the route and group limits that apply to the route's requests on the given plan. The Scope of an
 // inherited limit is the route that sets it.
 func (r *Route) ExplainLimits(plan string) (limits []RouteExplanation) {

@@ -70,9 +70,6 @@ func TestWindows_DoNotAffectPerMinuteRouteLimitsOrQuotas(t *testing.T) {
 			t.Errorf("RequestsPerMinute of %s is %d, want %d", prefix, got, want)
 		}
 	}
-	if got, want := fmt.Sprint(p.ExplainRoutes("pro")), "[{/search 4 default}]"; got != want {
-		t.Errorf("ExplainRoutes returns %s, want %s", got, want)
-	}
 	if p.Sets("requests_per_day") || !slices.Contains(p.WindowFields(), "route_requests_per_day") {
 		t.Errorf("a route's requests_per_day counts as a quota, or is missing among the windows %s", p.WindowFields())
 	}

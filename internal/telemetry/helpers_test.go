@@ -2,6 +2,7 @@ package telemetry
 
 import (
 	"context"
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -57,7 +58,7 @@ func (s *fakeStore) Close() error { return nil }
 
 func newStore(t testing.TB, s store.Store) *Store {
 	t.Helper()
-	measured := NewStore(store.NewCircuitBreaker(s, time.Hour), nil)
+	measured := NewStore(store.NewCircuitBreaker(s, store.Options{Timeout: time.Hour, Logger: slog.Default()}), nil)
 	t.Cleanup(func() { _ = measured.Close() })
 	return measured
 }

@@ -65,14 +65,11 @@ func NewRequests(expected ...RequestLabels) *Requests {
 	return r
 }
 
-// AttachRoutes stores routes in r for RoutesOf to retrieve. Call it before the first request.
-//
-// AttachRoutes and RoutesOf are deliberately not methods. The public telemetry package exports the Requests type, so
-// its methods are public API.
-func AttachRoutes(r *Requests, routes *Routes) { r.routes = routes }
+// AttachRoutes attaches the per-route metrics. Call it before the first request.
+func (r *Requests) AttachRoutes(routes *Routes) { r.routes = routes }
 
-// RoutesOf returns the per-route metrics attached to r, or nil.
-func RoutesOf(r *Requests) *Routes { return r.routes }
+// Routes returns the attached per-route metrics, or nil.
+func (r *Requests) Routes() *Routes { return r.routes }
 
 // Count counts a request and records how long it took.
 func (r *Requests) Count(labels RequestLabels, took time.Duration) {

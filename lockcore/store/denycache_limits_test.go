@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"context"
+	"log/slog"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -75,7 +76,7 @@ func (s *slowProbes) Ping(ctx context.Context) error {
 func TestCircuitBreaker_FailedTotalsCallProbesBeforeOpening(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &slowProbes{}
-		b := store.NewCircuitBreaker(s, 2*time.Second)
+		b := store.NewCircuitBreaker(s, store.Options{Timeout: 2 * time.Second, Logger: slog.Default()})
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 
 		s.fail(errOutage)

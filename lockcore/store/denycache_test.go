@@ -43,7 +43,7 @@ func TestDenyCache(t *testing.T) {
 		time.Sleep(900 * time.Millisecond)
 		cached := decide(project, 20)
 		wantCalls(1, "same window")
-		if got := cached.Quota.RetryAfter(cached.At); cached.Quota != first.Quota || got != 29 {
+		if got := ratelimit.CeilSeconds(cached.Quota.Reset.Sub(cached.At)); cached.Quota != first.Quota || got != 29 {
 			t.Errorf("cached %+v with Retry-After %d, want %+v with 29", cached.Quota, got, first.Quota)
 		}
 

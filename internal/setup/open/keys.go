@@ -17,7 +17,7 @@ func KeyURL(settings configs.Settings, log *slog.Logger) (*auth.KeyURL, error) {
 	if !settings.JWKSURL.IsSet() {
 		return nil, nil
 	}
-	keys, err := auth.OpenKeyURLWith(string(settings.JWKSURL.Bytes()), log)
+	keys, err := auth.OpenKeyURL(string(settings.JWKSURL.Bytes()), log)
 	if err != nil {
 		return nil, fmt.Errorf("GATEWAY_JWKS_URL: %w", err)
 	}

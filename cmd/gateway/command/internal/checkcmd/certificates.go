@@ -28,7 +28,7 @@ func checkCertificates(settings configs.Settings) (warnings []string, err error)
 }
 
 func checkCertificateFiles(settings configs.Settings) (warnings []string, err error) {
-	certificate, err := configs.OpenCertificateWith(settings.TLSCert, settings.TLSKey, slog.New(slog.DiscardHandler))
+	certificate, err := configs.OpenCertificate(settings.TLSCert, settings.TLSKey, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return nil, fmt.Errorf("GATEWAY_TLS_CERT: %w", err)
 	}
