@@ -2,11 +2,9 @@ package configs
 
 import (
 	"errors"
-	"log/slog"
 	"os"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/project-locks/gateway/internal/testkit"
@@ -105,55 +103,5 @@ func TestFollowKeys_WithoutFiles(t *testing.T) {
 	keys, err := s.FollowKeys(nil)
 	if keys != nil || err != nil {
 		t.Errorf("FollowKeys without files: got %v, %v; want nil, nil", keys, err)
-	}
-}
-
-const privateKey = `{"kty":"EC","kid":"main","d":"private-part","key_ops":["sign"]}`
-
-func TestKeySet_WarnsOnlyAboutIgnoredPrivateSigningKeys(t *testing.T) {
-	const warning = `GATEWAY_JWKS_FILE: keys[1] (kid "main"): this is a private key, so it isn't used; export the public key instead`
-	for name, c := range map[string]struct{ key, want string }{
-		"a private signing key":    {privateKey, warning},
-		"a public key":             {`{"kty":"EC","key_ops":["verify"]}`, ""},
-		"a secret":                 {`{"kty":"oct","k":"AA","key_ops":["sign"]}`, ""},
-		"for encryption":           {`{"kty":"RSA","d":"AA","use":"enc"}`, ""},
-		"for decryption":           {`{"kty":"RSA","d":"AA","key_ops":["decrypt"]}`, ""},
-		"rejected by the verifier": {`{"kty":"EC","d":"AA","key_ops":["sign","verify"]}`, ""},
-	} {
-		s, err := Load(environ("GATEWAY_JWKS_FILE", file(t, "jwks.json", `{"keys":[{"kty":"OKP"},`+c.key+`]}`)))
-		if got := strings.Join(s.Warnings, "\n"); err != nil || got != c.want {
-			t.Errorf("%s: got warnings %q and error %v, want %q", name, got, err, c.want)
-		}
-	}
-}
-
-func TestFollowKeys_UpdatesPrivateKeyWarningOnReload(t *testing.T) {
-	const privateSet = `{"keys":[` + privateKey + `]}`
-	path := file(t, "jwks.json", privateSet)
-	s, err := Load(environ("GATEWAY_JWKS_FILE", path))
-	if err != nil {
-		t.Fatal(err)
-	}
-	s.Warnings = append(s.Warnings, "about another setting")
-
-	var current atomic.Pointer[Settings]
-	keys, err := s.FollowKeySettings(slog.New(slog.DiscardHandler), func(next Settings) error {
-		current.Store(&next)
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer keys.Close() //nolint:errcheck // never fails
-
-	for _, step := range []struct {
-		set      string
-		warnings int
-	}{{privateSet, 2}, {testKeySet, 1}, {privateSet, 2}} {
-		write(t, path, step.set)
-		keys.Reload()
-		if got := current.Load().Warnings; len(got) != step.warnings {
-			t.Errorf("reloading %s: got warnings %q, want %d of them", step.set, got, step.warnings)
-		}
 	}
 }

@@ -80,7 +80,7 @@ func TestRedis_Settings(t *testing.T) {
 	}
 }
 
-func TestRedis_WarnsAboutNodesThatCannotBeDialed(t *testing.T) {
+func TestRedis_RejectsNodesThatCannotBeDialed(t *testing.T) {
 	t.Parallel()
 	const first = "addr number 1 isn't a single HOST:PORT"
 	for options, want := range map[string]string{
@@ -101,15 +101,15 @@ func TestRedis_WarnsAboutNodesThatCannotBeDialed(t *testing.T) {
 		"sentinel_password=%hidden":         "as %25",
 	} {
 		for _, name := range []string{"GATEWAY_STORE", "GATEWAY_RATE_LIMIT_STORE", "GATEWAY_AUDIT_HISTORY"} {
-			s, err := Load(environ(name, "redis://a:1?master_name=locks&"+options))
+			_, err := Load(environ(name, "redis://a:1?master_name=locks&"+options))
+			got := ""
 			if err != nil {
-				t.Fatalf("%s with %s: %v, want no error", name, options, err)
+				got = err.Error()
 			}
 
-			got := strings.Join(s.Warnings, "\n")
-			hasWarned := strings.Contains(got, name)
-			if hasWarned != (want != "") || !strings.Contains(got, want) || strings.Contains(got, "hidden") {
-				t.Errorf("%s with %s warns %q, want %q, without the password", name, options, got, want)
+			isRejected := strings.Contains(got, name)
+			if isRejected != (want != "") || !strings.Contains(got, want) || strings.Contains(got, "hidden") {
+				t.Errorf("%s with %s: got error %q, want %q, without the password", name, options, got, want)
 			}
 		}
 	}
