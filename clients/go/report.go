@@ -14,11 +14,6 @@ const (
 	headerJob      = "X-Volcano-Job"
 	headerRecorded = "X-Volcano-Job-Recorded"
 	headerReason   = "X-Volcano-Job-Reason"
-
-	// headerJobToken replaces headerToken in a release that reports a successful run. An older gateway doesn't
-	// recognize this header, so it refuses the release. This matters during an upgrade, when such a gateway would
-	// otherwise free the lock without recording the success.
-	headerJobToken = "X-Volcano-Job-Token" //nolint:gosec // the name of a header
 )
 
 var errLeaseEnded = errors.New("the lease had ended")
@@ -101,9 +96,6 @@ func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, 
 	if errors.Is(err, errLeaseEnded) && a.acquireAgain(lingering, until) {
 		endedAt, err = a.reportSuccess(lingering, until)
 	}
-	if hasCode(err, codeInvalid) { // an older gateway refused the report
-		return a.writeMark(ctx, last)
-	}
 
 	a.releaseOnce.Do(func() {
 		a.stop()
@@ -118,8 +110,6 @@ func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, 
 func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (endedAt time.Time, err error) {
 	r := a.request(http.MethodDelete, newUUID())
 	r.timeout = max(shortTimeout, r.timeout)
-	r.header[headerJobToken] = a.token
-	delete(r.header, headerToken)
 	r.onHeader = func(header http.Header) { endedAt, _ = time.Parse(time.RFC3339, header.Get(headerRecorded)) }
 
 	err = a.retrier.retry(ctx, until, func() error {

@@ -146,7 +146,7 @@ func (g *scriptedGateway) next(r *http.Request) step {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	operation := operations[r.Method+" "+strings.TrimPrefix(r.URL.Path, "/locks/nightly-report")]
-	if r.Header.Get("X-Volcano-Job-Token") != "" && r.Header.Get("X-Volcano-Lock-Token") == "" {
+	if strings.HasPrefix(r.Header.Get("X-Volcano-Job"), "succeeded") {
 		operation = "report success"
 	}
 	if g.repeating && (g.steps[0].Send != operation || time.Since(g.start) >= seconds(g.steps[0].Until)) {
@@ -208,7 +208,7 @@ func (g *scriptedGateway) checkStandardHeaders(r *http.Request, operation string
 var uuidPattern = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$`)
 
 func (g *scriptedGateway) checkHeaders(r *http.Request, s step) {
-	id, token := r.Header.Get("X-Volcano-Request-Id"), r.Header.Get("X-Volcano-Lock-Token")+r.Header.Get("X-Volcano-Job-Token")
+	id, token := r.Header.Get("X-Volcano-Request-Id"), r.Header.Get("X-Volcano-Lock-Token")
 	if job, want := r.Header.Get("X-Volcano-Job"), g.jobHeader(s.Send); job != want {
 		g.t.Errorf("%s has X-Volcano-Job: %q, want %q", s.Send, job, want)
 	}

@@ -6,18 +6,15 @@ import { longestOutage } from './contact.js'
 import { hadNoEffect, isLost } from './failures.js'
 
 /** @import { Claim } from './claim.js' */
-/** @import { Failure } from './failures.js' */
 /** @import { Gateway } from './gateway.js' */
 
 /**
  * Releases the lock and asks the gateway to record the job's success. Returns the run's end time on the gateway's
  * clock. It sets claim.settled even if it throws.
- *
- * If an older gateway refuses the request, it instead returns undefined and leaves claim.settled unset.
  * @param {Gateway} gateway
  * @param {Claim} claim
  * @param {AbortSignal} [caller]
- * @returns {Promise<number | undefined>}
+ * @returns {Promise<number>}
  */
 export function releaseAsDone(gateway, claim, caller) {
   const end = performance.now() + longestOutage
@@ -37,7 +34,6 @@ export function releaseAsDone(gateway, claim, caller) {
       claim.settled = {}
       return endedAt
     } catch (error) {
-      if (/** @type {Failure} */ (error)?.code === 'invalid_request') return undefined
       const lostEarly = isLost(error) && inTime && !claim.maybeReleased
       claim.settled = { lost: lostEarly ? error : undefined }
       throw error
@@ -55,12 +51,10 @@ export function releaseAsDone(gateway, claim, caller) {
 async function reportSuccess(gateway, claim, signal, end) {
   let endedAt = NaN
   const onHeaders = (/** @type {Headers} */ headers) => { endedAt = Date.parse(headers.get('X-Volcano-Job-Recorded') ?? '') }
-  // During an upgrade, this request can reach an older gateway, which would free the lock without writing the mark.
-  // Sending the lock token in a different header makes that gateway refuse the request instead.
-  const { headers: { 'X-Volcano-Lock-Token': token, ...others }, timeout, ...request } = claim.request('DELETE')
+  const request = claim.request('DELETE')
   const send = () => {
-    const headers = { ...others, 'X-Volcano-Job-Token': token, ...claim.report(`succeeded; period=${Math.ceil(claim.job.period)}`) }
-    return gateway.send({ ...request, headers, timeout: Math.max(2000, timeout), onHeaders }, signal).catch((error) => {
+    const headers = { ...request.headers, ...claim.report(`succeeded; period=${Math.ceil(claim.job.period)}`) }
+    return gateway.send({ ...request, headers, timeout: Math.max(2000, request.timeout), onHeaders }, signal).catch((error) => {
       claim.maybeReleased ||= !hadNoEffect(error)
       throw error
     })

@@ -121,7 +121,7 @@ function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
   }
 
   function checkLeaseRequest({ send: operation, again, prefer, reason, ttl: seconds = ttl }, url, headers, body) {
-    const { 'X-Volcano-Request-Id': id, 'X-Volcano-Lock-Token': token = headers['X-Volcano-Job-Token'], 'X-Volcano-Lock-Holder': holder } = headers
+    const { 'X-Volcano-Request-Id': id, 'X-Volcano-Lock-Token': token, 'X-Volcano-Lock-Holder': holder } = headers
     checkJob(operation, headers)
     check(headers['X-Volcano-Job-Reason'] === reason, `${operation} has the reason ${headers['X-Volcano-Job-Reason']}, want ${reason}`)
     const isMark = operation === 'write mark'
@@ -136,7 +136,7 @@ function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
   }
 
   async function fetch(url, { method, headers, body, redirect, signal }) {
-    const isReport = headers['X-Volcano-Job-Token'] && !headers['X-Volcano-Lock-Token']
+    const isReport = headers['X-Volcano-Job']?.startsWith('succeeded')
     const operation = isReport ? 'report success' : operations[`${method} ${url.replace('https://gateway.example.com/locks/nightly-report', '')}`]
     if (repeating && (steps[next].send !== operation || clock.time >= steps[next].until)) {
       next++

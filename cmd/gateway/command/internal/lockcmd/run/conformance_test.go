@@ -294,7 +294,7 @@ var failures = map[string]error{
 
 func (p *player) RoundTrip(r *http.Request) (*http.Response, error) {
 	operation := operations[r.Method+" "+strings.TrimPrefix(r.URL.Path, "/locks/nightly-report")]
-	if r.Header.Get("X-Volcano-Job-Token") != "" {
+	if strings.HasPrefix(r.Header.Get("X-Volcano-Job"), "succeeded") {
 		operation = "report success"
 	}
 	s := p.next(operation)
