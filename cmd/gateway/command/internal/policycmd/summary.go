@@ -68,12 +68,13 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 	for i, r := range routes {
 		name := r.Prefix
 		source := fmt.Sprintf("line %d", r.Line)
-		if r.Prefix == "" {
+		switch {
+		case r.Prefix == "":
 			name = "all other paths"
 			source = "GATEWAY_PROXY_AUTH is " + r.Auth
-		} else if r.Given.Auth == "" {
+		case r.AuthFrom == "":
 			source += ", GATEWAY_PROXY_AUTH is " + r.Auth
-		} else if r.AuthFrom != r.Prefix {
+		case r.AuthFrom != r.Prefix:
 			source += ", auth from " + r.AuthFrom
 		}
 
