@@ -99,11 +99,17 @@ func TestRoutes_NoPathVariantReachesProtectedExpressHandler(t *testing.T) {
 	t.Parallel()
 	express := redistest.FreeAddr(t)
 	startExpress(t, express, &harness.Output{})
-	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": "http://" + express, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml",
-		"routes: {/admin: {auth: service_role}, /public: {auth: off}, /public/reports: {auth: required}, /v1: {strip_prefix: true}}")})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": "http://" + express, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", `
+routes:
+  /: {auth: optional}
+  /admin: {auth: service_role}
+  /public: {auth: off}
+  /public/reports: {auth: required}
+  /v1: {auth: optional, strip_prefix: true}`)})
+
 	var sent, direct, forwarded int
 	for before := range strings.FieldsSeq(`/ // /./ /v1/ /public/../ /public/%2e%2e/ http://api/`) {
-		for name := range strings.FieldsSeq(`admin ADMIN %61dmin public/Reports Public/reports public\reports public//reports`) {
+		for name := range strings.FieldsSeq(`admin ADMIN %61dmin administrator public/Reports Public/reports public\reports public//reports`) {
 			for _, after := range []string{"", "/", "/../x", ".json", ";x", "?x", "#x", `\x`} {
 				target := before + name + after
 				if sent++; getVerbatim(t, express, target) == "protected" {

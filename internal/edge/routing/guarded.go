@@ -105,13 +105,14 @@ func bothRequirements(a, b *access) *policy.Requirement {
 	both := &policy.Requirement{Roles: shared(a.roles, b.roles), Plans: shared(a.plans, b.plans)}
 	both.Permissions = slices.Concat(a.permissions, b.permissions)
 
-	if a.projects == nil {
-		a, b = b, a
+	listed := a.projects
+	if listed == nil {
+		listed = b.projects
 	}
-	if a.projects != nil {
-		both.Projects = []uuid.UUID{}
+	if listed != nil {
+		both.Projects = []uuid.UUID{} // unlike nil, an empty list admits nobody
 	}
-	for id := range a.projects {
+	for id := range listed {
 		if b.projects == nil || b.projects[id] {
 			both.Projects = append(both.Projects, id)
 		}
