@@ -17,6 +17,7 @@ type routeField struct {
 	value     string
 	requires  string // other route fields that it requires
 	sections  string // other policy sections that it requires
+	proxyAuth string // the GATEWAY_PROXY_AUTH that it requires, if not the default
 	explained string // how policy explain prints the value, if different from value
 
 	// A strip_prefix route must not give access to the paths of a stricter route. See routing/terms.go.
@@ -55,7 +56,7 @@ var routeFields = map[string]routeField{
 
 	"limit_groups": {value: "heavy", sections: "default: {routes: {heavy: {requests_per_hour: 5}}}"},
 
-	"ip_requests_per_minute": {value: "10"},
+	"ip_requests_per_minute": {value: "10", proxyAuth: "optional"},
 	"max_body":               {value: "1MiB", noTerm: "a route for uploads would be closed"},
 	"buffer_body":            {value: "false", noTerm: "a route for live uploads would be closed"},
 	"timeout":                {value: "5m", noTerm: "a route for slow requests would be closed"},
@@ -75,9 +76,9 @@ func TestRouteFields_TableCoversEveryParserField(t *testing.T) {
 }
 
 func TestRouteFields_AreHandledByEveryComponent(t *testing.T) {
-	environ := map[string]string{"GATEWAY_PROXY_AUTH": "required"}
 	for name, field := range routeFields {
 		t.Run(name, func(t *testing.T) {
+			environ := map[string]string{"GATEWAY_PROXY_AUTH": field.proxyAuth, "GATEWAY_PROXY_PREFLIGHT": "forward"}
 			with := name + ": " + field.value + ", " + field.requires
 			explain := func(path, routes string, args ...any) string {
 				file := clitest.WritePolicy(t, "routes: {"+fmt.Sprintf(routes, args...)+"}\n"+field.sections)
@@ -150,8 +151,8 @@ default:
   routes:
     POST /videos/{id}/render: {requests_per_minute: 5}`)
 
-	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file), "60 per minute per IP address, bodies up to 1MB", "timeout 2m",
-		"public paths: GET /catalog/*")
+	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file), "line 5, 60 per minute per IP address",
+		"cost 1, bodies up to 1MB", "timeout 2m", "public paths: GET /catalog/*")
 	for path, wants := range map[string][]string{
 		"/catalog/7":                 {"Assuming a GET request", "route GET /catalog/*", "max_body none route GET /catalog/*, line 5"},
 		"/api/a":                     {"preflight refuse inherited from route /api, line 3", "max_body 1MB inherited from route /"},
