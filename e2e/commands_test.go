@@ -95,7 +95,7 @@ func TestCheck(t *testing.T) {
 		}
 	}
 	s["GATEWAY_STORE"] = harness.StartVolatileRedis(t).URL()
-	if r := harness.Call(t, s, "", "check"); r.Code != 0 || !strings.Contains(r.Stderr, "acquires from other machines get 503: set appendonly") {
+	if r := harness.Call(t, s, "", "check"); r.Code != 0 || !strings.Contains(r.Stderr, "acquires from other machines get 503") {
 		t.Errorf("Redis without persistence: exit code %d, stderr %q; want a warning", r.Code, r.Stderr)
 	}
 	s["GATEWAY_STORE"] = "redis://127.0.0.1:1"

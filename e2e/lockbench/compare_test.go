@@ -39,16 +39,17 @@ type contender struct {
 }
 
 func TestCompare(t *testing.T) {
+	const unconfirmed = "GATEWAY_REDIS_MIN_REPLICAS=0"
 	etcd, local, redis, postgres := startEtcd(t), localStore(), startRedis(t), startPostgres(t)
-	confirmed := redis.behind("Redis, recovery and confirmation", "GATEWAY_REDIS_MIN_REPLICAS=1")
+	confirmed := redis.behind("Redis, recovery and confirmation")
 	shared := []contender{etcd, postgres.behind("PostgreSQL"), confirmed}
-	paired := []contender{redis.behind("Redis, recovery")}
+	paired := []contender{redis.behind("Redis, recovery", unconfirmed)}
 	if *against != "" {
 		paired = append(paired,
-			redis.behindBinary("Redis, recovery, the other gateway", *against),
+			redis.behindBinary("Redis, recovery, the other gateway", *against, unconfirmed),
 			postgres.behindBinary("PostgreSQL, the other gateway", *against))
 	}
-	variants := slices.Concat(paired, []contender{redis.behind("Redis, no recovery", "GATEWAY_REDIS_RECOVERY=0")})
+	variants := slices.Concat(paired, []contender{redis.behind("Redis, no recovery", "GATEWAY_REDIS_RECOVERY=0", unconfirmed)})
 	single := []contender{local.behind("local file")}
 	own := workload{ownLocks, *rounds, *turn}
 	contended := workload{oneLock, max(1, *rounds/3), *turn * 3} // a turn has to outlast the wait for the lock

@@ -12,11 +12,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
-const persistenceRemedy = redisinfo.EnableAppendOnly +
-	". To accept that a crash can give a lock two owners, set GATEWAY_REDIS_REQUIRE_PERSISTENCE=false"
-
 const errVolatile = store.Refusal("Locks are granted only to clients on the gateway's machine, because Redis has neither " +
-	"an append-only file nor replication. In Redis, " + persistenceRemedy + ".")
+	"an append-only file nor replication. In Redis, " + redisinfo.EnableAppendOnly + ". " +
+	"To accept that a crash can give a lock two owners, set GATEWAY_REDIS_REQUIRE_PERSISTENCE=false instead.")
 
 // persistence is what the gateway knows about whether one primary's leases outlive its process.
 type persistence struct {

@@ -17,7 +17,8 @@ const refusalWindow = time.Minute
 
 // Warnings about setups that can give a lock two owners.
 const (
-	volatileWarning = "Redis has neither an append-only file nor replication, so acquires from other machines get 503: " + persistenceRemedy
+	volatileWarning = "Redis has neither an append-only file nor replication, so a crash can give a lock two owners, and " +
+		"acquires from other machines get 503 unless GATEWAY_REDIS_REQUIRE_PERSISTENCE is false: " + redisinfo.EnableAppendOnly
 	onlyCopyWarning = "Redis has no append-only file and no replica, so a crash can give a lock two owners: bring a replica back, or " +
 		redisinfo.EnableAppendOnly
 	oneReplicaWarning = "Redis has only one working replica, so a network partition can give a lock two owners: " +

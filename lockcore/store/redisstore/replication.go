@@ -121,8 +121,10 @@ func (c *replicaCheck) state() replicaState {
 
 // update stores what a pipeline revealed. A failed check leaves the state as it was.
 func (r *replication) update(c *confirmation) {
-	if c.wait != nil && (c.wait.Err() == nil || isForbidden(c.wait.Err())) {
-		r.forbidsWait.Store(c.wait.Err() != nil)
+	if c.wait != nil {
+		if err := c.wait.Err(); err == nil || isForbidden(err) {
+			r.forbidsWait.Store(err != nil)
+		}
 	}
 	if c.replicas == nil {
 		return
