@@ -3,6 +3,7 @@ package spool
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"math"
 	"sync"
 	"sync/atomic"
@@ -60,16 +61,27 @@ func New(dir string, maxFiles int) *Spool {
 
 // CheckDir returns an error that wraps [ErrUnusable] unless bodies can be written to dir.
 func CheckDir(dir string) error {
+	err := writePage(dir)
+	if err == nil {
+		return nil
+	}
+
+	// Leave out the file's random name, so that a repeated warning reads the same each time.
+	if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		err = fmt.Errorf("%s: %w", dir, failed.Err)
+	}
+	return unusable(err)
+}
+
+func writePage(dir string) error {
 	file, err := disk.TempFile(dir)
 	if err != nil {
-		return unusable(err)
+		return err
 	}
 	defer file.Close() //nolint:errcheck // the content doesn't matter
 
-	if _, err := file.Write(make([]byte, PageSize)); err != nil {
-		return unusable(err)
-	}
-	return nil
+	_, err = file.Write(make([]byte, PageSize))
+	return err
 }
 
 // CheckLength returns an error if a body with this length can't be stored right now, so that the request can be refused

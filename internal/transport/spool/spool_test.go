@@ -8,6 +8,7 @@ import (
 	"math"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
 	"testing/iotest"
 
@@ -255,5 +256,15 @@ func TestSpool_UnusableDirectoryAffectsOnlyLargeBodies(t *testing.T) {
 	}
 	if err := CheckDir(t.TempDir()); err != nil {
 		t.Errorf("CheckDir of a writable directory: got %v, want no error", err)
+	}
+}
+
+func TestCheckDir_GivesTheSameErrorEachTime(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "missing")
+
+	first, second := CheckDir(dir), CheckDir(dir)
+	if first == nil || second == nil || first.Error() != second.Error() || !strings.Contains(first.Error(), dir) {
+		t.Errorf("checking %s twice: got %v and %v, want the same error, naming the directory", dir, first, second)
 	}
 }
