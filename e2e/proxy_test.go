@@ -37,7 +37,7 @@ func TestProxy_CountsWebSocketOnce(t *testing.T) {
 	t.Parallel()
 	upstream := startHijacking(t, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
 	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": upstream})
-	r := g.ClientWith(t, "").Do(harness.Get("/chat").With("Connection", "Upgrade").With("Upgrade", "websocket"))
+	r := g.Client(t, uuid.New()).Do(harness.Get("/chat").With("Connection", "Upgrade").With("Upgrade", "websocket"))
 	if r.Status != http.StatusSwitchingProtocols {
 		t.Fatalf("WebSocket upgrade: got %v, want 101", r)
 	}
@@ -52,7 +52,7 @@ func TestProxy_NeverLogsUpstreamData(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": startHijacking(t, "HTTP/1.1 204 No Content\r\n\r\nanother client's data")})
 	for range 3 {
-		g.ClientWith(t, "").Do(harness.Get("/"))
+		g.Client(t, uuid.New()).Do(harness.Get("/")).Want(http.StatusNoContent, "")
 		time.Sleep(20 * time.Millisecond)
 	}
 	g.Stop()

@@ -71,7 +71,7 @@ func TestGateways_ListsOnlyRunningGateways(t *testing.T) {
 	s["GATEWAY_JWKS_URL"] = fixture.StartStaticAPI(t, http.StatusNotFound, "")
 	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", "default: {when_store_unavailable: refuse}")
 	b := harness.Start(t, s)
-	b.ClientWith(t, "").Do(harness.Get("/page")).Want(http.StatusBadGateway, "upstream_unavailable")
+	b.Client(t, uuid.New()).Do(harness.Get("/page")).Want(http.StatusBadGateway, "upstream_unavailable")
 	list := func() (all []fleet.Gateway) {
 		if _, body := a.AdminGet("/gateways"); json.Unmarshal([]byte(body), &all) != nil {
 			t.Fatalf("GET /gateways: got %q, want a JSON list", body)

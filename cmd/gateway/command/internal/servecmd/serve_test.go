@@ -78,7 +78,7 @@ func TestShutdown_ClosesWebSocketsAndFinishesRequests(t *testing.T) {
 		testkit.ServeWebSocket(t, w)
 	}))
 	t.Cleanup(upstream.Close)
-	g := clitest.StartGateway(t, map[string]string{"GATEWAY_UPSTREAM": upstream.URL})
+	g := clitest.StartGateway(t, map[string]string{"GATEWAY_UPSTREAM": upstream.URL, "GATEWAY_PROXY_AUTH": "optional"})
 	conn := g.Connect()
 	defer conn.Close() //nolint:errcheck // already read to EOF
 	_, _ = io.WriteString(conn, "GET / HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
