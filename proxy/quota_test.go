@@ -39,7 +39,7 @@ func TestQuota_LimitsForwardedRequests(t *testing.T) {
 		"within the limit":           {limited, "", used(true, 1), 200, "1", 1, 0},
 		"over the limit":             {limited, "", used(false, 2), 429, "0", 1, 0},
 		"no limit":                   {unlimited, "", nil, 200, "set by the upstream", 0, 0},
-		"store unavailable: forward": {limited, "", down, 200, "set by the upstream", 1, 1},
+		"store unavailable: forward": {limited, "", down, 200, "1", 1, 1},
 		"store unavailable: refuse":  {limited, ", when_store_unavailable: refuse", down, 503, "", 1, 0},
 	} {
 		for _, request := range []string{"GET /orders HTTP/1.1\r\n", "POST /orders HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 3\r\n"} {

@@ -32,8 +32,8 @@ func (f finding) notice(reporting int) health.Notice {
 		n.Cause += f.where(reporting)
 	}
 
-	if f.failsOpen {
-		n.Meanwhile = health.Sentences(n.Meanwhile, limitsAreUnenforced)
+	if f.countsLocally {
+		n.Meanwhile = health.Sentences(n.Meanwhile, limitsAreLocal)
 	}
 	if kind.Help != "" {
 		n.Advice = health.Sentences(n.Advice, "See "+kind.Help)

@@ -11,14 +11,14 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-const limitsAreUnenforced = "Rate limits aren't enforced unless a project's policy sets when_store_unavailable: refuse."
+const limitsAreLocal = "Each gateway counts rate limits separately unless a project's policy sets when_store_unavailable: refuse."
 
-// noteUnenforcedLimits flags the store outages during which requests bypass their rate limits. It assumes that all gateways
-// use the same policy as this one.
-func (s *Status) noteUnenforcedLimits(found []finding, gateways []fleet.Gateway) {
+// noteLocalCounting flags the store outages during which gateways count rate limits in memory. It assumes that all
+// gateways use the same policy as this one.
+func (s *Status) noteLocalCounting(found []finding, gateways []fleet.Gateway) {
 	for i, f := range found {
 		if f.Kind() == health.StoreUnavailable && slices.ContainsFunc(gateways, f.countsInStore) {
-			found[i].failsOpen = failsOpen(s.config.Policy())
+			found[i].countsLocally = countsLocally(s.config.Policy())
 		}
 	}
 }
@@ -28,9 +28,9 @@ func (f finding) countsInStore(g fleet.Gateway) bool {
 	return g.RateLimitStore == "" && slices.Contains(f.gateways, g.Name)
 }
 
-// failsOpen reports whether any project has a limit that goes unenforced during a store outage. It ignores concurrency
-// limits and token buckets because each gateway keeps enforcing them locally.
-func failsOpen(p *policy.Policy) bool {
+// countsLocally reports whether any project has a rate limit that gateways count in memory during a store outage. It
+// ignores concurrency limits and token buckets, which they always track in memory too.
+func countsLocally(p *policy.Policy) bool {
 	projects := p.IDs()
 	if !p.DeniesUnlisted() {
 		projects = append(projects, uuid.Nil) // stands for unlisted projects, which get the default limits
