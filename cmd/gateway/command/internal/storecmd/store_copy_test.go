@@ -107,24 +107,32 @@ func TestStoreCopy_FailsIfUsageServerIsDown(t *testing.T) {
 	}
 }
 
-func TestStoreCopy_WarnsAboutRunningGateways(t *testing.T) {
-	live, backup := redistest.Start(t).URL(), "bolt://"+t.TempDir()+"/backup.db"
+func TestStoreCopy_CopiesButFailsWhileAGatewayRuns(t *testing.T) {
+	live, target := redistest.Start(t).URL(), "bolt://"+t.TempDir()+"/locks.db"
+	c := newCustomer(t, live, live)
 	g := clitest.StartGateway(t, map[string]string{"GATEWAY_STORE": live})
-	output := func(from, to string) string {
+	run := func(from, to string) (stdout string, err error) {
 		var printed testkit.Log
-		if err := storeCopy(t.Context(), cli.Env{Stdout: &printed, Stderr: &printed}, []string{from, to}); err != nil {
-			t.Fatalf("copying %s to %s: %v", from, to, err)
-		}
-		return printed.String()
+		err = storeCopy(t.Context(), cli.Env{Stdout: &printed, Stderr: io.Discard}, []string{from, to})
+		return printed.String(), err
 	}
-	warning := "using FROM or TO, unless they were killed in the last 70 seconds: " + build.Instance()
 
-	testkit.Eventually(t, "a backup warns about the gateway", func() bool { return strings.Contains(output(live, backup), warning) })
-	clitest.WantTexts(t, output(redistest.Start(t).URL(), live), warning)
+	testkit.Eventually(t, "the gateway has written its heartbeat", func() bool {
+		_, err := run(live, "bolt://"+t.TempDir()+"/locks.db")
+		return err != nil
+	})
+	for from, to := range map[string]string{live: target, redistest.Start(t).URL(): live} {
+		stdout, err := run(from, to)
+		clitest.WantTexts(t, fmt.Sprint(err), "don't switch stores yet", build.Instance())
+		if stdout != "" {
+			t.Errorf("copying %s to %s: got the output %q, want no success line", from, to, stdout)
+		}
+	}
+	c.wantLockAndBill(target, target)
 
 	g.ShutDown()
-	if got := output(live, backup); strings.Contains(got, "these gateways") {
-		t.Errorf("a backup after a clean stop printed:\n%s\nwant no warning about gateways", got)
+	if stdout, err := run(live, target); err != nil || !strings.Contains(stdout, "copied and verified") {
+		t.Errorf("copying after a clean stop: got %q and the error %v, want the success line", stdout, err)
 	}
 }
 
