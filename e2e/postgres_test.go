@@ -69,6 +69,29 @@ func TestPostgres_CheckReportsAMissingStandby(t *testing.T) {
 	harness.Call(t, given, "", "check").WantError(t, "GATEWAY_STORE", "synchronous_standby_names")
 }
 
+func TestPostgres_RefusesAcquiresAlongsideAnAsynchronousStandby(t *testing.T) {
+	t.Parallel()
+	const optOut = "GATEWAY_POSTGRES_REQUIRE_STANDBY=false"
+	db, project, owner := pgtest.Start(t), uuid.New(), uuid.New()
+	db.StartStandby(t)
+	db.WaitForStandby(t, false)
+	optedOut := harness.Start(t, harness.Settings{"GATEWAY_STORE": db.URL(), "GATEWAY_POSTGRES_REQUIRE_STANDBY": "false"})
+	optedOut.Client(t, project).Acquire("job", owner, 600).Granted(http.StatusCreated)
+
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": db.URL()})
+	c := g.Client(t, project)
+	if got := c.Acquire("other", owner, 600); got.Status != http.StatusServiceUnavailable || !strings.Contains(fmt.Sprint(got), optOut) {
+		t.Errorf("acquire at the defaults: got %v, want 503 with %s", got, optOut)
+	}
+	c.Renew("job", owner, 600).Granted(http.StatusOK)
+	g.UntilAdmin(t, "/readyz", "")
+	g.UntilAdmin(t, "/status", "standby is asynchronous")
+	harness.Call(t, g.Settings, "", "check", "--strict").WantError(t, optOut)
+
+	db.WaitForStandby(t, true)
+	c.Acquire("other", owner, 600).Granted(http.StatusCreated)
+}
+
 // causePostgresProblems turns off synchronous replication and locks the row that the gateway's health probe uses.
 func causePostgresProblems(t *testing.T, p *prometheus) {
 	db := pgtest.Start(t)

@@ -93,7 +93,8 @@ func openLocks(settings configs.Settings, options store.Options) (store.Store, e
 	case configs.SchemeBolt:
 		return boltstore.At(settings.Store.Path)(options)
 	case configs.SchemePostgres:
-		return pgstore.At(pgstore.Config{URL: url, RequireStandby: settings.PostgresRequireStandby})(options)
+		config := pgstore.Config{URL: url, RequireStandby: settings.PostgresRequireStandby, NoStandbyCheck: settings.PostgresStandbyCheckOff}
+		return pgstore.At(config)(options)
 	case configs.SchemeRedis, configs.SchemeRediss, configs.SchemeUnix:
 		return redisstore.At(redisstore.Config{
 			URL:           url,

@@ -53,6 +53,14 @@ func (s *Server) SetStandbyNames(t testing.TB, names string) {
 	s.Exec(t, "CHECKPOINT") // the checkpointer process applies this setting; wake it now
 }
 
+// StartSubscriber subscribes another server to s through logical replication. s needs wal_level=logical.
+func (s *Server) StartSubscriber(t testing.TB) {
+	t.Helper()
+	s.Exec(t, "CREATE PUBLICATION changes")
+	Start(t).Exec(t, "CREATE SUBSCRIPTION subscriber CONNECTION '"+s.adminURL()+"' PUBLICATION changes")
+	s.Until(t, "SELECT FROM pg_stat_replication WHERE application_name = 'subscriber' AND state = 'streaming'")
+}
+
 // StartBackup starts pg_receivewal, which confirms commits like a standby, but can't be promoted.
 func (s *Server) StartBackup(t testing.TB) {
 	t.Helper()
