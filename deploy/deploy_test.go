@@ -137,16 +137,11 @@ func compose(t *testing.T) deployment {
 // docker returns the deployment that results from starting the image with the manual's docker run command.
 func docker(t *testing.T) deployment {
 	t.Helper()
-	grace := 10 * time.Second // Docker's default
-	if flag := regexp.MustCompile(`--stop-timeout (\d+) gateway\n`).FindStringSubmatch(read(t, "docs/deploying.md")); flag != nil {
-		grace, _ = time.ParseDuration(flag[1] + "s")
-	}
-
 	environment := variables(read(t, "Dockerfile"), "ENV ")
 	for _, flag := range regexp.MustCompile(`(?m)(?:^ENV \S+|--env) (GATEWAY_\w+)=(\S+)`).FindAllStringSubmatch(read(t, "Dockerfile")+read(t, "docs/deploying.md"), -1) {
 		environment[flag[1]] = flag[2]
 	}
-	return deployment{environment, "{}", grace}
+	return deployment{environment, "{}", 10 * time.Second} // Docker's default stop timeout
 }
 
 func TestDeployments_HaveValidSettings(t *testing.T) {
@@ -176,10 +171,21 @@ func TestDeployments_HaveValidSettings(t *testing.T) {
 			if warnings := ineffective.All(settings); len(warnings) > 0 {
 				t.Errorf("gateway check --strict would fail: %q", warnings)
 			}
-			if longest := settings.ShutdownDelay + settings.ShutdownTimeout; longest >= d.grace {
+			if environment["GATEWAY_STORE"] == "" {
+				t.Error("GATEWAY_STORE isn't set, so the gateway wouldn't start")
+			}
+
+			const finalWrites = 2 * time.Second // to abort the remaining requests and write their usage to a healthy store
+			if longest := settings.ShutdownDelay + settings.ShutdownTimeout + finalWrites; longest > d.grace {
 				t.Errorf("the gateway is killed after %v, but a shutdown may take %v", d.grace, longest)
 			}
 		})
+	}
+}
+
+func TestDockerfile_ChoosesNoStore(t *testing.T) {
+	if line := regexp.MustCompile(`(?m)^[^#\n]*GATEWAY_STORE\b.*`).FindString(read(t, "Dockerfile")); line != "" {
+		t.Errorf("the Dockerfile has %q, want no store, because each container would grant the same locks", line)
 	}
 }
 

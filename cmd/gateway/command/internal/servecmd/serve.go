@@ -26,7 +26,7 @@ func serve(ctx context.Context, env cli.Env, args []string) error {
 		return err
 	}
 
-	settings, err := serverenv.Settings(env, env.Environ)
+	settings, err := serverenv.ServingSettings(env, env.Environ)
 	if err == nil {
 		err = Run(ctx, env, settings, func(Server) { notifyReady(env) })
 	}

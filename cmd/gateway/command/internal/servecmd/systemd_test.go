@@ -28,6 +28,7 @@ func TestServe_NotifiesSystemdOfReadinessOrStartupError(t *testing.T) {
 	}
 	env := cli.Env{Stdout: io.Discard, Stderr: io.Discard, Environ: map[string]string{
 		"NOTIFY_SOCKET": "notify", "GATEWAY_JWT_SECRET": strings.Repeat("secret", 8), "GATEWAY_ADDR": "127.0.0.1:0",
+		"GATEWAY_STORE": "bolt://locks.db",
 	}}
 
 	env.Environ["GATEWAY_ADMIN_ADDR"] = clitest.StartGateway(t, nil).AdminListener.Addr().String()
