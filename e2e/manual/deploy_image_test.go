@@ -35,7 +35,7 @@ func TestImage_NeedsOnlyTheBinary(t *testing.T) {
 	}
 
 	g := harness.New(t, nil)
-	delete(g.Settings, "GATEWAY_STORE") // by default a file in the working directory
+	g.Settings["GATEWAY_STORE"] = "bolt://gateway-data/locks.db" // as in the manual's docker run command
 	inImage := func(cmd *exec.Cmd) {
 		cmd.Path, cmd.Dir = "/gateway", "/data"
 		cmd.SysProcAttr = &syscall.SysProcAttr{Chroot: root, Credential: &syscall.Credential{Uid: user, Gid: user}}

@@ -13,7 +13,7 @@ var Commands = []cli.Command{
 	{
 		Name: "check", Run: checkSetup,
 		Summary:   "check the settings and the connections to the store, the registry and the upstream",
-		Example:   "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway check --strict",
+		Example:   "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway check --strict",
 		Details:   checkDetails,
 		Variables: serverenv.Variables,
 	},
