@@ -42,6 +42,7 @@ func startCrashScenario(t *testing.T, victim, survivor *harness.Gateway) *crashS
 		t.Cleanup(api.Close)
 
 		g.Settings["GATEWAY_UPSTREAM"] = api.URL
+		g.Settings["GATEWAY_PROXY_AUTH"] = "optional"
 		g.Settings["GATEWAY_SHUTDOWN_DELAY"] = "0s"
 		g.Run()
 	}

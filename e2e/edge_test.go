@@ -48,7 +48,7 @@ func TestConnections_OneClientCannotExhaustCapacity(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			g := harness.New(t, harness.Settings{"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_SHUTDOWN_TIMEOUT": "1s"})
+			g := harness.New(t, harness.Settings{"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_PROXY_AUTH": "optional", "GATEWAY_SHUTDOWN_TIMEOUT": "1s"})
 			g.Run(harness.WithOpenFiles(128))
 			flood(t, attacker, strings.TrimPrefix(g.URL, "http://"), text)
 			flood(t, attacker, strings.TrimPrefix(g.AdminURL, "http://"), text)

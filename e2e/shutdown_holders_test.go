@@ -39,6 +39,7 @@ func startSlowGateway(t *testing.T, store, shutdownTimeout string) *slowGateway 
 
 	g.Gateway = harness.Start(t, harness.Settings{
 		"GATEWAY_STORE": store, "GATEWAY_SHUTDOWN_TIMEOUT": shutdownTimeout, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_TIMEOUT": "10m",
+		"GATEWAY_PROXY_AUTH": "optional",
 	})
 	t.Cleanup(g.respond)
 

@@ -90,7 +90,7 @@ func TestTraces_PropagatorSettingControlsForwardedHeaders(t *testing.T) {
 		"none":         `trace false, same false, state []`,
 	} {
 		g := harness.Start(t, harness.Settings{
-			"GATEWAY_UPSTREAM": api.URL, "OTEL_PROPAGATORS": propagators,
+			"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "optional", "OTEL_PROPAGATORS": propagators,
 			"OTEL_EXPORTER_OTLP_ENDPOINT": api.URL, "OTEL_TRACES_SAMPLER": "always_off",
 		})
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, g.URL, nil) // the URL is valid
