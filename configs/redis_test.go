@@ -54,7 +54,7 @@ func TestRedis_NewConnectionsGetTheCurrentCertificate(t *testing.T) {
 		if got := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Leaf.Raw}); string(got) != step.want {
 			t.Errorf("%s: got\n%swant\n%s", step.name, got, step.want)
 		}
-		if got := log.Count("the last good pair"); got != step.warnings {
+		if got := testkit.Await(step.warnings, func() int { return log.Count("the last good pair") }); got != step.warnings {
 			t.Errorf("%s: got %d warnings so far, want %d", step.name, got, step.warnings)
 		}
 	}

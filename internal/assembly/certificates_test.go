@@ -2,7 +2,6 @@ package assembly_test
 
 import (
 	"io"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"testing"
@@ -35,7 +34,7 @@ func TestEmbedded_WarnsAboutHTTPSSettings(t *testing.T) {
 		must(t, err)
 
 		log := &testkit.Log{}
-		g := open(t, gateway.Config{Store: newStore(t), Settings: &settings, AuditLog: io.Discard, Logger: slog.New(slog.NewTextHandler(log, nil))})
+		g := open(t, gateway.Config{Store: newStore(t), Settings: &settings, AuditLog: io.Discard, Logger: log.Logger()})
 		g.Handler()
 		g.Guard()
 		g.Reload()

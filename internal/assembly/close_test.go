@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/project-locks/gateway/internal/asynclog"
 )
 
 func TestClose_EndsSoonAfterTheShutdownTimeout(t *testing.T) {
@@ -17,7 +19,7 @@ func TestClose_EndsSoonAfterTheShutdownTimeout(t *testing.T) {
 func testClose(t *testing.T, storeTimeout, wantLate time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
 		limit := time.Now().Add(10 * time.Second)
-		g := &Gateway{log: slog.New(slog.DiscardHandler), shutdownEnd: func() time.Time { return limit }}
+		g := &Gateway{log: slog.New(slog.DiscardHandler), logQueue: new(asynclog.Queue), shutdownEnd: func() time.Time { return limit }}
 		g.settings.StoreTimeout = storeTimeout
 		thaw := make(chan struct{})
 		defer close(thaw)

@@ -61,7 +61,7 @@ func TestSlowTotals_GatewayWarnsButEnforcesFencesAndQuotas(t *testing.T) {
 		Settings: loadSettings(t, map[string]string{
 			"GATEWAY_POLICY_FILE": writePolicy(t, "default: {requests_per_month: 5}"), "GATEWAY_STORE_TIMEOUT": "5s",
 		}),
-		AuditLog: io.Discard, Logger: slog.New(slog.NewTextHandler(r.log, nil)),
+		AuditLog: io.Discard, Logger: r.log.Logger(),
 		Store: func(o store.Options) (store.Store, error) {
 			s, err := opener(o)
 			return slowTotals{s, &calls}, err

@@ -1,7 +1,6 @@
 package assembly_test
 
 import (
-	"log/slog"
 	"os"
 	"testing"
 	"time"
@@ -21,7 +20,7 @@ func TestPolicy_AppliesChangeMadeDuringSlowStartup(t *testing.T) {
 		time.Sleep(2500 * time.Millisecond) // long enough for two polls of the file, which the test can't observe
 		return newStore(t)(options)
 	}
-	open(t, gateway.Config{Store: slowStore, Secret: secret, PolicyFile: path, Logger: slog.New(slog.NewTextHandler(log, nil))})
+	open(t, gateway.Config{Store: slowStore, Secret: secret, PolicyFile: path, Logger: log.Logger()})
 
 	testkit.Eventually(t, "the second version of the policy", func() bool { return log.Count("policy loaded") == 2 })
 }

@@ -3,7 +3,6 @@ package assembly_test
 import (
 	"bufio"
 	"io"
-	"log/slog"
 	"net"
 	"net/http"
 	"slices"
@@ -41,7 +40,7 @@ func TestEmbedding_WarnsOnceAboutFieldsThatNeedServe(t *testing.T) {
 	log := &testkit.Log{}
 	g := open(t, gateway.Config{
 		Store: newStore(t), Secret: secret, PolicyFile: writePolicy(t, "compress: true\nsend_real_ip: true\nresponse_headers: {Server: ''}"),
-		Logger: slog.New(slog.NewTextHandler(log, nil)),
+		Logger: log.Logger(),
 	})
 
 	g.Handler()
@@ -57,7 +56,7 @@ func TestEmbedding_WarnsAboutHTTP2(t *testing.T) {
 	settings, err := configs.Load(map[string]string{"GATEWAY_JWT_SECRET": secret, "GATEWAY_HTTP2": "true"})
 	must(t, err)
 	log := &testkit.Log{}
-	g := open(t, gateway.Config{Store: newStore(t), Settings: &settings, Logger: slog.New(slog.NewTextHandler(log, nil))})
+	g := open(t, gateway.Config{Store: newStore(t), Settings: &settings, Logger: log.Logger()})
 
 	before := log.Count("GATEWAY_HTTP2")
 	g.Handler()

@@ -3,7 +3,6 @@ package assembly_test
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -23,7 +22,7 @@ func (h *host) serveOn(t *testing.T, public, admin net.Listener, environ map[str
 	log := &testkit.Log{}
 	environ["GATEWAY_STORE_TIMEOUT"] = "30s"
 	g := open(t, gateway.Config{
-		Store: newStore(t), Settings: loadSettings(t, environ), AuditLog: h.audit, Logger: slog.New(slog.NewTextHandler(log, nil)),
+		Store: newStore(t), Settings: loadSettings(t, environ), AuditLog: h.audit, Logger: log.Logger(),
 	})
 	h.Gateway = g
 

@@ -44,7 +44,7 @@ func newRegionalApp(t *testing.T, project uuid.UUID, locks, counts, policy strin
 
 	r := regionalApp{&host{t: t, app: fiber.New(), project: project}, &testkit.Log{}}
 	r.Gateway = open(t, gateway.Config{
-		Settings: settings, Stores: stores.FromSettings, AuditLog: io.Discard, Logger: slog.New(slog.NewTextHandler(r.log, nil)),
+		Settings: settings, Stores: stores.FromSettings, AuditLog: io.Discard, Logger: r.log.Logger(),
 	})
 	r.app.Use(r.Handler())
 	r.app.Get("/", r.GuardFor(anyRole), teapot)

@@ -2,7 +2,6 @@ package assembly_test
 
 import (
 	"fmt"
-	"log/slog"
 	"os"
 	"strings"
 	"testing"
@@ -26,7 +25,7 @@ func TestSendSecret_RequiresUpstreamSecret(t *testing.T) {
 
 	log := &testkit.Log{}
 	must(t, os.WriteFile(path, []byte("{}"), 0o600))
-	g := open(t, gateway.Config{Store: newStore(t), Settings: &settings, Logger: slog.New(slog.NewTextHandler(log, nil))})
+	g := open(t, gateway.Config{Store: newStore(t), Settings: &settings, Logger: log.Logger()})
 	must(t, os.WriteFile(path, []byte(sends), 0o600))
 	g.Reload()
 	if log.Count("policy rejected") != 1 || log.Count(want) != 1 {

@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/asynclog"
 	"github.com/project-locks/gateway/proxy"
 	"github.com/project-locks/gateway/stores"
 )
@@ -88,7 +89,7 @@ func serveStreams(t *testing.T, logs io.Writer) (*gateway.Gateway, *accessFixtur
 	must(t, err)
 	g := open(t, gateway.Config{
 		Store: newStore(t), Registry: stores.Registry, Settings: &settings,
-		AuditLog: logs, Logger: slog.New(slog.NewTextHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug})),
+		AuditLog: logs, Logger: asynclog.Direct(slog.NewTextHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})
 
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: manager, Permissions: []string{manage}})

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/project-locks/gateway/internal/asynclog"
 )
 
 // Log collects log output during a test. It's safe for concurrent use.
@@ -20,10 +22,13 @@ func CaptureLog(t testing.TB) *Log {
 	t.Helper()
 	log := &Log{}
 	previous := slog.Default()
-	slog.SetDefault(slog.New(slog.NewTextHandler(log, nil)))
+	slog.SetDefault(log.Logger())
 	t.Cleanup(func() { slog.SetDefault(previous) })
 	return log
 }
+
+// Logger returns a logger that writes to l. A gateway calls it directly, so a test needn't wait for the lines.
+func (l *Log) Logger() *slog.Logger { return asynclog.Direct(slog.NewTextHandler(l, nil)) }
 
 func (l *Log) Write(p []byte) (int, error) {
 	l.mu.Lock()

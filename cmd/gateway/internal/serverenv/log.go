@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/systemd"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/asynclog"
 )
 
 // setLogger sets up the service log for the whole process.
@@ -29,7 +30,7 @@ func setLogger(env cli.Env, settings configs.Settings) {
 		handler = systemd.NewHandler(env.RawStderr(), newHandler)
 	}
 
-	slog.SetDefault(slog.New(handler))
+	slog.SetDefault(asynclog.Direct(handler)) // stderr already has a queue
 	log.SetOutput(standardLog{handler: handler, flush: env.UnqueueStderr})
 	redis.SetLogger(redisLog{})
 }

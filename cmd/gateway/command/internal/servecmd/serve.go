@@ -53,7 +53,7 @@ func Run(ctx context.Context, env cli.Env, settings configs.Settings, ready func
 	defer close(hangup)                   // stops the reload goroutine
 	signal.Notify(hangup, syscall.SIGHUP) // without a handler, SIGHUP would end the process
 	defer signal.Stop(hangup)
-	signal.Ignore(syscall.SIGPIPE) // a closed stdout must not stop the service
+	open.SurviveBrokenPipes() // hooks can write to stdout before the gateway exists
 
 	stop, err := startHooks(ctx, env.Hooks, settings)
 	if err != nil {
