@@ -38,7 +38,8 @@ func TestDocs_MentionOnlyExistingSettings(t *testing.T) {
 	}
 	for _, path := range docFiles(t, "..") {
 		for _, name := range regexp.MustCompile(`\bGATEWAY_[A-Z0-9_]*[A-Z0-9]\b`).FindAllString(read(t, path), -1) {
-			if !known[name] {
+			isUpgradeStep := path == "CHANGELOG.md" && name == "GATEWAY_AUDIT_REQUIRED" // a removed setting
+			if !known[name] && !isUpgradeStep {
 				t.Errorf("%s: unknown setting %s", path, name)
 			}
 		}
