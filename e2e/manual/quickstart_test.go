@@ -21,7 +21,7 @@ func TestQuickStart_LeadsToARefusalAndItsAuditEvent(t *testing.T) {
 	const beforeStopping = `
 test -n "$ID"
 echo "without a key: $(curl -s -o /dev/null -w '%{http_code}' http://$GATEWAY_ADDR)"
-echo '  /upload: {max_body: 1MB}' >> policy.yaml
+echo 'routes: {/upload: {max_body: 1MB}}' >> policy.yaml
 until curl -s http://$GATEWAY_ADMIN_ADDR/routes | grep /upload > /dev/null; do sleep 0.2; done
 echo "on a new route: $(curl -s -o /dev/null -w '%{http_code}' http://$GATEWAY_ADDR/upload)"
 `
