@@ -241,7 +241,7 @@ func TestRegistry_ReportsGatewayWithoutRegistry(t *testing.T) {
 			acme := f.SignUp("acme")
 
 			given := maps.Clone(g.Settings)
-			delete(given, "GATEWAY_REGISTRY")
+			given["GATEWAY_REGISTRY"] = "off"
 			delete(given, "GATEWAY_REGISTRY_MANAGERS")
 			other := startOther(t, given)
 			g.UntilAdmin(t, "/readyz", "registry")

@@ -26,6 +26,7 @@ func (r *recording) listRecords() {
 	}
 	r.records["usage"] = usage
 	r.records["callers"] = callers
+	r.records["in_use"] = []string{"registry"}
 
 	for _, list := range []string{"jobs", "gateways", "keys"} {
 		r.records[list] = r.adminRows("/" + list)
@@ -38,7 +39,7 @@ func (r *recording) listGaps() {
 	r.records["gaps"] = object{"asked_at": got.Sent.UTC(), "lacks": got.Header.Values("X-Usage-Incomplete")}
 }
 
-// listCounters records the request counters that the scenario leaves in a shared store. No endpoint shows them, so
+// listCounters records the request counters that the scenario leaves in the store. No endpoint shows them, so
 // update the numbers here and in listBalances if you change these projects' requests.
 func (r *recording) listCounters() {
 	const (

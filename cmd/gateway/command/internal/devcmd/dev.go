@@ -53,6 +53,7 @@ func dev(ctx context.Context, env cli.Env, args []string) error {
 			"unset the variable or use gateway serve")
 	}
 
+	settings.RegistryIsDevDefault = input.Clean(env.Environ["GATEWAY_REGISTRY"]) == ""
 	if sharesDataDir(env, settings) {
 		env.Warn([]string{"another gateway is using " + settings.Registry.Path + ", so this one has no registry; " +
 			"to get one, choose another directory with --data or set GATEWAY_REGISTRY"})

@@ -1,0 +1,33 @@
+package storecmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/project-locks/gateway/internal/setup/inuse"
+	"github.com/project-locks/gateway/lockcore/store"
+)
+
+// copyInUse copies the record of whether the gateways use a separate audit history or a registry. A move is when those
+// settings are most likely to be forgotten.
+func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) error {
+	source, _ := store.As[inuse.Record](from) // all our stores are Records
+	target, _ := store.As[inuse.Record](to)
+
+	names, err := source.InUse(ctx)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		if err := target.AddInUse(ctx, name); err != nil {
+			return err
+		}
+	}
+
+	all := inuse.Parts{Unset: []inuse.Part{inuse.History, inuse.Registry}}
+	for _, part := range all.Missing(names) {
+		fmt.Fprintf(progress, "note: Gateways on FROM have used %s, so gateways on TO must set it too.\n", part.Variable)
+	}
+	return nil
+}

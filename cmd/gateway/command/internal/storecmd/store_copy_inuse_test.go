@@ -1,0 +1,45 @@
+package storecmd
+
+import (
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/setup/inuse"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
+)
+
+func TestStoreCopy_CopiesWhatIsInUse(t *testing.T) {
+	from, to := t.TempDir()+"/a", t.TempDir()+"/b"
+	with := func(path string, use func(*boltstore.Store) error) {
+		s, err := boltstore.Open(path, func(uuid.UUID, string) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer s.Close() //nolint:errcheck // if this fails, so does the next step
+		if err := use(s); err != nil {
+			t.Fatal(err)
+		}
+	}
+	with(from, func(s *boltstore.Store) error { return s.AddInUse(t.Context(), inuse.Registry.Name) })
+
+	// The command's own history must not be recorded.
+	var stderr testkit.Log
+	env := cli.Env{Stdout: io.Discard, Stderr: &stderr, Environ: map[string]string{"GATEWAY_AUDIT_HISTORY": "redis://127.0.0.1:1"}}
+	if err := storeCopy(t.Context(), env, []string{"bolt://" + from, "bolt://" + to}); err != nil || !strings.Contains(stderr.String(), "used GATEWAY_REGISTRY") {
+		t.Fatalf("store copy: got error %v and output %q, want a note about the registry", err, &stderr)
+	}
+
+	with(to, func(s *boltstore.Store) error {
+		got, err := s.InUse(t.Context())
+		if !slices.Equal(got, []string{inuse.Registry.Name}) {
+			t.Errorf("the target records %q, want only the registry", got)
+		}
+		return err
+	})
+}

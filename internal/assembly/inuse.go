@@ -1,0 +1,39 @@
+package assembly
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/setup/inuse"
+	"github.com/project-locks/gateway/lockcore/store"
+)
+
+// checkInUse records in the store whether this gateway has a separate audit history or a registry, and checks whether
+// it lacks one that others use. Call it once both are open, so that an invalid URL records nothing.
+func (g *Gateway) checkInUse(hasKeeper bool) {
+	if record, ok := store.As[inuse.Record](g.rawStore); ok {
+		g.inUse = inuse.Start(record, inuse.PartsOf(g.settings, hasKeeper), g.settings.StoreTimeout, g.log)
+		g.closeLater(g.inUse)
+	}
+}
+
+// inUseProblems returns a problem for each part that this gateway lacks.
+func (g *Gateway) inUseProblems() (all []health.Problem) {
+	for _, part := range g.inUse.Missing() {
+		all = append(all, health.SettingMissing.About(part.Variable, part.Explain()))
+	}
+	return all
+}
+
+// inUseError returns an error if this gateway lacks a part. Failing readiness halts a rollout that dropped the setting.
+func (g *Gateway) inUseError() error {
+	if missing := g.inUse.Missing(); len(missing) > 0 {
+		return health.SettingMissing.Err(errors.New(missing[0].Explain()))
+	}
+	return nil
+}
+
+func (g *Gateway) refusesWithoutRegistry() bool {
+	return slices.Contains(g.inUse.Missing(), inuse.Registry)
+}

@@ -1,0 +1,77 @@
+package assembly_test
+
+import (
+	"io"
+	"log/slog"
+	"maps"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/stores"
+)
+
+// startApp starts an app with the given variables, which serves the lock API and a guarded handler at /.
+func startApp(t *testing.T, project uuid.UUID, environ map[string]string) regionalApp {
+	t.Helper()
+	environ = maps.Clone(environ)
+	environ["GATEWAY_STORE_TIMEOUT"] = "30s"
+
+	r := regionalApp{&host{t: t, app: fiber.New(), project: project}, &testkit.Log{}}
+	r.Gateway = open(t, gateway.Config{
+		Settings: loadSettings(t, environ), Stores: stores.FromSettings, Registry: stores.Registry,
+		AuditLog: io.Discard, Logger: slog.New(slog.NewTextHandler(r.log, nil)),
+	})
+	r.app.Use(r.Handler())
+	r.app.Get("/", r.GuardFor(anyRole), teapot)
+	return r.as(auth.Grant{Kind: auth.ServiceRole})
+}
+
+func TestInUse_AppWithoutTheSettingOnlyRenewsAndReleases(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		variable, value, override string
+		wantUnknownKey            int // status of a renewal with a key that the app can't verify
+	}{
+		{"GATEWAY_AUDIT_HISTORY", redistest.Start(t).URL(), "store", http.StatusUnauthorized},
+		{"GATEWAY_REGISTRY", "bolt://" + t.TempDir() + "/registry.db", "off", http.StatusServiceUnavailable},
+	} {
+		t.Run(c.variable, func(t *testing.T) {
+			project := uuid.New()
+			locks := pgtest.Start(t).URL()
+			start := func(value string) regionalApp {
+				return startApp(t, project, map[string]string{"GATEWAY_STORE": locks, c.variable: value})
+			}
+			token := []string{"x-volcano-lock-token", uuid.NewString()}
+
+			earlier := start("")
+			start(c.value).send(http.StatusCreated, "POST /locks/a/lease", ttl, token...)
+			start(c.override).send(http.StatusTeapot, "GET /", "")
+			lacking := start("")
+			earlier.send(http.StatusTeapot, "GET /", "")
+
+			for _, line := range []string{"GET /", "POST /locks/b/lease", "GET /locks/a", "GET /locks", "DELETE /locks/a", "DELETE /locks/a/job"} {
+				if _, body := lacking.send(http.StatusServiceUnavailable, line, ttl); !strings.Contains(body, c.variable) {
+					t.Errorf("%s: got %s, want the variable's name", line, body)
+				}
+			}
+			lacking.send(c.wantUnknownKey, "PATCH /locks/a/lease", ttl, "authorization", "Bearer sk-unknown")
+			lacking.send(http.StatusOK, "PATCH /locks/a/lease", ttl, token...)
+			lacking.send(http.StatusNoContent, "DELETE /locks/a/lease", "", token...)
+
+			lacking.wantCritical("setting_missing")
+			lacking.wantPage("/readyz/forwarding", `"status":"unavailable"`, c.variable+"="+c.override)
+			if got := lacking.log.Count("level=ERROR"); got != 1 {
+				t.Errorf("got %d errors in the log, want 1:\n%s", got, lacking.log)
+			}
+		})
+	}
+}

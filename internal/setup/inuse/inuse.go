@@ -1,0 +1,83 @@
+// Package inuse keeps a gateway from serving without the audit history or the registry that the other gateways on its
+// store use. Without the history, its requests would be missing from bills. Without the registry, it would accept
+// revoked keys.
+//
+// A serving gateway records in the lock store which of the two it uses. Only their names are stored, because a URL may
+// hold a password, and one server can have several URLs. A gateway that leaves one unset checks the record once, when
+// it starts or as soon as the store answers. A rollout that adds a setting therefore stops no running gateway.
+//
+// Nothing removes a name, or one misconfigured gateway could lift the protection for all. To stop using a part, the
+// operator sets its variable to store or off, which skips the check.
+package inuse
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"github.com/project-locks/gateway/configs"
+)
+
+// Record is a lock store that records the names of the parts in use. All stores in this module are Records.
+type Record interface {
+	// InUse returns the recorded names, in any order. It writes nothing.
+	InUse(ctx context.Context) ([]string, error)
+
+	// AddInUse adds a name, unless it's already recorded.
+	AddInUse(ctx context.Context, name string) error
+}
+
+// Part is something that all gateways on a store must share.
+type Part struct {
+	Name     string // name in the store; must never change
+	Variable string // the setting that configures the part
+	OptOut   string // advice for an operator who has stopped using the part
+}
+
+// The parts.
+var (
+	History = Part{
+		Name: "audit_history", Variable: "GATEWAY_AUDIT_HISTORY",
+		OptOut: "to keep usage in the lock store instead, copy it there, then set GATEWAY_AUDIT_HISTORY=store (see docs/usage.md#moving-usage)",
+	}
+	Registry = Part{
+		Name: "registry", Variable: "GATEWAY_REGISTRY",
+		OptOut: "to stop using the registry instead, block its revoked keys and its suspended and removed projects in the policy file, " +
+			"then set GATEWAY_REGISTRY=off (see docs/registry.md#turning-it-off)",
+	}
+)
+
+// Explain returns the error text for a gateway that lacks the part.
+func (p Part) Explain() string {
+	return p.Variable + ": not set, although gateways on this store have used it; set it as on those gateways, or, " + p.OptOut
+}
+
+// Parts sorts the parts by what a gateway's settings say about them. A part that is explicitly turned off is in neither list.
+type Parts struct{ Used, Unset []Part }
+
+// PartsOf returns a gateway's parts. hasKeeper is true if the gateway was given a place for its audit history, through
+// either the settings or gateway.Config.AuditHistory.
+func PartsOf(settings configs.Settings, hasKeeper bool) (parts Parts) {
+	history := settings.AuditHistory
+	switch isLockStore := history.URL.IsSet() && bytes.Equal(history.URL.Bytes(), settings.Store.Bytes()); {
+	case isLockStore: // the same as "store"
+	case hasKeeper:
+		parts.Used = append(parts.Used, History)
+	case !history.Memory && !settings.AuditHistorySet:
+		parts.Unset = append(parts.Unset, History)
+	}
+
+	switch {
+	case settings.RegistryOff, settings.RegistryIsDevDefault:
+	case settings.Registry.Scheme != "":
+		parts.Used = append(parts.Used, Registry)
+	default:
+		parts.Unset = append(parts.Unset, Registry)
+	}
+	return parts
+}
+
+// Missing returns the unset parts that are among the recorded names.
+func (p Parts) Missing(recorded []string) []Part {
+	return slices.DeleteFunc(slices.Clone(p.Unset), func(part Part) bool { return !slices.Contains(recorded, part.Name) })
+}

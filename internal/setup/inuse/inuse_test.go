@@ -1,0 +1,136 @@
+package inuse
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"reflect"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/configs"
+)
+
+func TestPartsOf_OnlyUnsetVariablesAreChecked(t *testing.T) {
+	const store = "redis://locks:6379"
+	for _, c := range []struct {
+		name, history, registry string
+		hasKeeper               bool
+		want                    Parts
+	}{
+		{name: "nothing set", want: Parts{Unset: []Part{History, Registry}}},
+		{name: "both set", history: "postgres://db/audit", registry: "postgres://db/registry", hasKeeper: true, want: Parts{Used: []Part{History, Registry}}},
+		{name: "store and off", history: "store", registry: "off"},
+		{name: "memory", history: "memory", want: Parts{Unset: []Part{Registry}}},
+		{name: "the lock store's URL", history: store, hasKeeper: true, want: Parts{Unset: []Part{Registry}}},
+		{name: "an app's own history", hasKeeper: true, want: Parts{Used: []Part{History}, Unset: []Part{Registry}}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			settings, err := configs.LoadStore(map[string]string{"GATEWAY_STORE": store, "GATEWAY_AUDIT_HISTORY": c.history, "GATEWAY_REGISTRY": c.registry})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := PartsOf(settings, c.hasKeeper); !reflect.DeepEqual(got, c.want) {
+				t.Errorf("got %v, want %v", got, c.want)
+			}
+		})
+	}
+}
+
+// fakeRecord is a store that can be down or full.
+type fakeRecord struct {
+	mu             sync.Mutex
+	names          []string
+	isDown, isFull bool
+}
+
+func (r *fakeRecord) InUse(context.Context) ([]string, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.isDown {
+		return nil, errors.New("down")
+	}
+	return slices.Clone(r.names), nil
+}
+
+func (r *fakeRecord) AddInUse(_ context.Context, name string) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.isFull {
+		return errors.New("full")
+	}
+	r.names = append(r.names, name)
+	return nil
+}
+
+// change edits the record, then lets d pass.
+func (r *fakeRecord) change(d time.Duration, edit func()) {
+	r.mu.Lock()
+	edit()
+	r.mu.Unlock()
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func start(t *testing.T, record Record, parts Parts) *Checker {
+	c := Start(record, parts, time.Second, slog.New(slog.DiscardHandler))
+	t.Cleanup(func() { _ = c.Close() })
+	return c
+}
+
+func wantMissing(t *testing.T, when string, c *Checker, want ...Part) {
+	t.Helper()
+	if got := c.Missing(); !slices.Equal(got, want) {
+		t.Errorf("%s: the gateway lacks %v, want %v", when, got, want)
+	}
+}
+
+func TestChecker_AddedSettingStopsNoRunningGateway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		record := &fakeRecord{}
+		withoutRegistry := Parts{Used: []Part{History}, Unset: []Part{Registry}}
+		running := start(t, record, withoutRegistry)
+		start(t, record, Parts{Used: []Part{History, Registry}})
+
+		wantMissing(t, "started after the rollout began", start(t, record, withoutRegistry), Registry)
+		time.Sleep(time.Hour)
+		wantMissing(t, "started before the rollout", running)
+	})
+}
+
+func TestChecker_ChecksAsSoonAsTheStoreAnswers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		record := &fakeRecord{names: []string{History.Name, "of a later release"}, isDown: true}
+		unset := Parts{Unset: []Part{History, Registry}}
+		waiting := start(t, record, unset)
+		probed := start(t, record, unset)
+		wantMissing(t, "while the store is down", waiting)
+
+		record.change(0, func() { record.isDown = false })
+		probed.CatchUp(t.Context())
+		wantMissing(t, "after a readiness check", probed, History)
+
+		time.Sleep(time.Second)
+		wantMissing(t, "a second after the store returned", waiting, History)
+	})
+}
+
+func TestChecker_KeepsRecording(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		record := &fakeRecord{names: []string{History.Name}, isFull: true}
+		wantMissing(t, "on a full store", start(t, record, Parts{Used: []Part{Registry}, Unset: []Part{History}}), History)
+
+		record.change(time.Second, func() { record.isFull = false })
+		if got, _ := record.InUse(t.Context()); !slices.Contains(got, Registry.Name) {
+			t.Errorf("a second after the store got space, it has %q, want the registry too", got)
+		}
+
+		record.change(renewInterval, func() { record.names = nil })
+		if got, _ := record.InUse(t.Context()); !slices.Equal(got, []string{Registry.Name}) {
+			t.Errorf("a minute after the store lost its data, it has %q, want only the registry", got)
+		}
+	})
+}
