@@ -26,11 +26,12 @@ type store struct {
 func localStore(t *testing.T) store {
 	dir := t.TempDir()
 	save := func(r *recording) {
-		for _, name := range []string{"locks.db", "locks.db.audit", "locks.db.usage", "registry.db"} {
+		for _, name := range []string{"locks.db", "locks.db.audit", "locks.db.counts", "locks.db.usage", "registry.db"} {
 			r.files[name] = harness.ReadFile(r.t, filepath.Join(dir, name))
 		}
 		r.files["registry.json"] = asJSON(r.t, r.registry)
 		r.files["answers.txt"] = r.queryLog(r.files["audit.jsonl"])
+		r.listCounters()
 	}
 	return store{name: "boltstore", url: "bolt://" + dir + "/locks.db", registryURL: "bolt://" + dir + "/registry.db", save: save}
 }

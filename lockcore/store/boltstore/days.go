@@ -11,7 +11,7 @@ import (
 // maxDayCallers is the maximum number of callers tracked per day across all projects. That many take about 50 MB.
 const maxDayCallers = 1_000_000
 
-// days holds today's per-caller request counts. Like callers' per-minute counts, they are kept only in memory.
+// days holds today's per-caller request counts.
 type days struct {
 	start   time.Time
 	counts  map[uuid.UUID]map[uuid.UUID]int64 // request counts by project, then caller

@@ -2,6 +2,7 @@ package boltstore
 
 import (
 	"bytes"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -34,6 +35,10 @@ func readFile(t *testing.T, path string) []byte {
 func openFixture(t *testing.T, fixture string, now time.Time) *Store {
 	path := filepath.Join(t.TempDir(), "locks.db")
 	must(t, os.WriteFile(path, released.Read(t, fixture, "locks.db"), 0o600))
+	if counts, err := fs.ReadFile(released.Open(t, fixture), "boltstore/locks.db"+countsSuffix); err == nil { // since 0.28.0
+		must(t, os.WriteFile(path+countsSuffix, counts, 0o600))
+	}
+
 	clock := &manualClock{}
 	clock.set(now)
 	s, err := open(path, store.Options{Released: ignore, Logger: slog.Default()}, clock.now, clock.elapsed)
@@ -46,7 +51,12 @@ func TestReleasedFormats_LoadIntact(t *testing.T) {
 	for _, fixture := range released.Since(released.FirstWithLeases) {
 		t.Run(fixture, func(t *testing.T) {
 			want := released.Responses(t, fixture)
-			want.WantLeases(t, openFixture(t, fixture, want.End))
+			s := openFixture(t, fixture, want.End)
+			want.WantLeases(t, s)
+			if _, err := os.Stat(s.counts.path); err == nil {
+				released.WantDays(t, fixture, s)
+				released.WantWindows(t, fixture, s)
+			}
 		})
 	}
 }

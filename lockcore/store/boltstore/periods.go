@@ -12,7 +12,7 @@ import (
 // maxPeriodCallers is the maximum number of per-caller counters across all projects and periods.
 const maxPeriodCallers = 1_000_000
 
-// periods holds the counters for the limits in Charge.Limits. They are kept only in memory.
+// periods holds the counters for the limits in Charge.Limits.
 type periods struct {
 	windows map[time.Duration]*window // the current window of each period that is in use
 	callers int64                     // number of per-caller counters across all windows
@@ -64,8 +64,9 @@ func (p *periods) set(charge *ratelimit.Charge, limit ratelimit.Limit, count int
 	}
 
 	w := p.windows[limit.Period]
+	known := len(w.counts)
 	w.counts[countID{charge.Project, limit.CountID(charge.Caller)}] = count
-	if isNewCaller := limit.Scope == ratelimit.PerCaller && count == 1; isNewCaller {
+	if isNewCaller := limit.Scope == ratelimit.PerCaller && len(w.counts) > known; isNewCaller {
 		w.callers[charge.Project]++
 		p.callers++
 	}
