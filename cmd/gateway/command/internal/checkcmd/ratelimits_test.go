@@ -88,7 +88,7 @@ func TestCheck_UsesTheTLSSettingsForTheRateLimitStore(t *testing.T) {
 
 func TestCheck_NotesThatExactQuotasNeedRedis(t *testing.T) {
 	const note = "to enforce small quotas exactly, set GATEWAY_RATE_LIMIT_STORE"
-	const quota = "default: {requests_per_month: 1000}"
+	const quota = "routes: {/: {auth: required, cost: 1}}\ndefault: {credits_per_month: 1000}"
 	postgres, redis := pgtest.Start(t).URL(), redistest.Start(t).URL()
 
 	for name, c := range map[string]struct {
@@ -96,7 +96,7 @@ func TestCheck_NotesThatExactQuotasNeedRedis(t *testing.T) {
 		want                          bool
 	}{
 		"PostgreSQL":         {postgres, "", quota, true},
-		"no quota":           {postgres, "", "default: {caller_requests_per_day: 5}", false},
+		"no credit quota":    {postgres, "", "default: {requests_per_day: 5}", false},
 		"a rate limit store": {postgres, redis, quota, false},
 		"Redis":              {redis, "", quota, false},
 		"a local file":       {"bolt://" + filepath.Join(t.TempDir(), "locks.db"), "", quota, false},
