@@ -67,7 +67,7 @@ func TestInUse_AppWithoutTheSettingOnlyRenewsAndReleases(t *testing.T) {
 			lacking.send(http.StatusOK, "PATCH /locks/a/lease", ttl, token...)
 			lacking.send(http.StatusNoContent, "DELETE /locks/a/lease", "", token...)
 
-			lacking.wantCritical("setting_missing")
+			lacking.wantPage("/notices", `"code":"setting_missing"`)
 			lacking.wantPage("/readyz/forwarding", `"status":"unavailable"`, c.variable+"="+c.override)
 			if got := lacking.log.Count("level=ERROR"); got != 1 {
 				t.Errorf("got %d errors in the log, want 1:\n%s", got, lacking.log)
