@@ -17,7 +17,7 @@ func TestVerify_RefusesRefreshTokens(t *testing.T) {
 		{name: "Keycloak", claims: `"typ":"Refresh"`, isRefresh: true},
 		{name: "Keycloak's offline token", claims: `"typ":"Offline"`, isRefresh: true},
 		{name: "OAuth's name", claims: `"token_use":"refresh_token"`, isRefresh: true},
-		{name: "camel case", claims: `"tokenType":"onlyForRefresh"`, isRefresh: true},
+		{name: "camel case", claims: `"tokenType":"refreshToken"`, isRefresh: true},
 		{name: "JSON escapes", claims: `"t\u0079pe":"r\u0065fresh"`, isRefresh: true},
 		{name: "after a type that isn't a string", claims: `"type":7,"typ":null,"token_type":"refresh"`, isRefresh: true},
 
