@@ -13,7 +13,10 @@ import (
 // it lacks one that others use. Call it once both are open, so that an invalid URL records nothing.
 func (g *Gateway) checkInUse(hasKeeper bool) {
 	if record, ok := store.As[inuse.Record](g.rawStore); ok {
-		g.inUse = inuse.Start(record, inuse.PartsOf(g.settings, hasKeeper), g.settings.StoreTimeout, g.log)
+		g.inUse = inuse.Start(inuse.Config{
+			Record: record, Parts: inuse.PartsOf(g.settings, hasKeeper), Timeout: g.settings.StoreTimeout, Logger: g.log,
+			IsDown: func() bool { return g.breaker.Err() != nil },
+		})
 		g.closeLater(g.inUse)
 	}
 }

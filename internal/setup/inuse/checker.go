@@ -13,30 +13,37 @@ import (
 
 const (
 	retryDelay    = 500 * time.Millisecond
-	renewInterval = time.Minute // how often to make sure that the store still has the names, since Redis can lose data
+	outageDelay   = 10 * time.Second // longest delay while the store is down; some providers charge for failed commands
+	renewInterval = time.Minute      // how often to make sure that the store still has the names, since Redis can lose data
 
 	// warnAfter is the number of consecutive failures that causes a warning. A brief outage doesn't need one, because
 	// the store's circuit breaker reports it.
-	warnAfter = 60
+	warnAfter = 20
 )
+
+// Config holds what a Checker needs.
+type Config struct {
+	Record  Record
+	Parts   Parts
+	Timeout time.Duration // for one attempt
+	IsDown  func() bool   // reports whether the store is known to be failing, without contacting it
+	Logger  *slog.Logger
+}
 
 // Checker records the parts that a serving gateway uses, and finds those that it lacks. A nil Checker finds none.
 type Checker struct {
-	record  Record
-	parts   Parts
-	timeout time.Duration
-	log     *slog.Logger
+	config Config
 
 	missing atomic.Pointer[[]Part] // nil until the store has answered
 	stop    context.CancelFunc
 	running sync.WaitGroup
 }
 
-// Start makes the first attempt before it returns, which takes at most timeout. It continues in the background.
-func Start(record Record, parts Parts, timeout time.Duration, log *slog.Logger) *Checker {
+// Start makes the first attempt before it returns. It continues in the background.
+func Start(config Config) *Checker {
 	ctx, stop := context.WithCancel(context.Background())
-	c := &Checker{record: record, parts: parts, timeout: timeout, log: log, stop: stop}
-	if len(parts.Used)+len(parts.Unset) > 0 {
+	c := &Checker{config: config, stop: stop}
+	if len(config.Parts.Used)+len(config.Parts.Unset) > 0 {
 		err := c.sync(ctx)
 		c.running.Go(func() { c.repeat(ctx, err) })
 	}
@@ -45,44 +52,56 @@ func Start(record Record, parts Parts, timeout time.Duration, log *slog.Logger) 
 
 // repeat calls sync for as long as there is anything to check or record. err is the result of the first attempt.
 func (c *Checker) repeat(ctx context.Context, err error) {
-	for failures := 0; err != nil || len(c.parts.Used) > 0; err = c.sync(ctx) {
-		delay := retryDelay
-		failures++
-		if err == nil {
-			delay = renewInterval
-			failures = 0
+	for {
+		for failures := 1; err != nil; failures++ {
+			if failures == warnAfter {
+				c.config.Logger.Warn("can't read or record in the store whether an audit history or a registry is in use; will retry", "error", err)
+			}
+			if !c.waitToRetry(ctx) {
+				return
+			}
+			err = c.sync(ctx)
 		}
 
-		if failures == warnAfter {
-			c.log.Warn("can't read or record in the store whether an audit history or a registry is in use; will retry", "error", err)
-		}
-		if !wait.Sleep(ctx, delay) {
+		if len(c.config.Parts.Used) == 0 || !wait.Sleep(ctx, renewInterval) {
 			return
 		}
+		err = c.sync(ctx)
 	}
+}
+
+// waitToRetry waits for retryDelay, and up to outageDelay while the store is down. It returns false if ctx ends first.
+func (c *Checker) waitToRetry(ctx context.Context) bool {
+	began := time.Now()
+	for wait.Sleep(ctx, retryDelay) {
+		if !c.config.IsDown() || time.Since(began) >= outageDelay {
+			return true
+		}
+	}
+	return false
 }
 
 // sync checks the record unless that's been done, and adds the names that it lacks.
 func (c *Checker) sync(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout)
+	ctx, cancel := context.WithTimeout(ctx, c.config.Timeout)
 	defer cancel()
 
-	recorded, err := c.record.InUse(ctx)
+	recorded, err := c.config.Record.InUse(ctx)
 	if err != nil {
 		return err
 	}
 
-	if missing := c.parts.Missing(recorded); c.missing.CompareAndSwap(nil, &missing) {
+	if missing := c.config.Parts.Missing(recorded); c.missing.CompareAndSwap(nil, &missing) {
 		for _, part := range missing {
-			c.log.Error("a setting is missing, so this gateway refuses all requests except renewals and releases", "details", part.Explain())
+			c.config.Logger.Error("a setting is missing, so this gateway refuses all requests except renewals and releases", "details", part.Explain())
 		}
 	}
 
-	for _, part := range c.parts.Used {
+	for _, part := range c.config.Parts.Used {
 		if slices.Contains(recorded, part.Name) {
 			continue
 		}
-		if err := c.record.AddInUse(ctx, part.Name); err != nil {
+		if err := c.config.Record.AddInUse(ctx, part.Name); err != nil {
 			return err
 		}
 	}
@@ -92,7 +111,7 @@ func (c *Checker) sync(ctx context.Context) error {
 // CatchUp checks the record now if the store hasn't answered before. It keeps a gateway from becoming ready between
 // the store's return and the next retry.
 func (c *Checker) CatchUp(ctx context.Context) {
-	if c != nil && len(c.parts.Unset) > 0 && c.missing.Load() == nil {
+	if c != nil && len(c.config.Parts.Unset) > 0 && c.missing.Load() == nil {
 		_ = c.sync(ctx) // the background retries report a lasting failure
 	}
 }

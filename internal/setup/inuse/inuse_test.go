@@ -45,11 +45,13 @@ type fakeRecord struct {
 	mu             sync.Mutex
 	names          []string
 	isDown, isFull bool
+	reads          int
 }
 
 func (r *fakeRecord) InUse(context.Context) ([]string, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.reads++
 	if r.isDown {
 		return nil, errors.New("down")
 	}
@@ -66,6 +68,12 @@ func (r *fakeRecord) AddInUse(_ context.Context, name string) error {
 	return nil
 }
 
+func (r *fakeRecord) isFailing() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.isDown || r.isFull
+}
+
 // change edits the record, then lets d pass.
 func (r *fakeRecord) change(d time.Duration, edit func()) {
 	r.mu.Lock()
@@ -75,8 +83,8 @@ func (r *fakeRecord) change(d time.Duration, edit func()) {
 	synctest.Wait()
 }
 
-func start(t *testing.T, record Record, parts Parts) *Checker {
-	c := Start(record, parts, time.Second, slog.New(slog.DiscardHandler))
+func start(t *testing.T, record *fakeRecord, parts Parts) *Checker {
+	c := Start(Config{Record: record, Parts: parts, Timeout: time.Second, IsDown: record.isFailing, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }
@@ -107,7 +115,11 @@ func TestChecker_ChecksAsSoonAsTheStoreAnswers(t *testing.T) {
 		unset := Parts{Unset: []Part{History, Registry}}
 		waiting := start(t, record, unset)
 		probed := start(t, record, unset)
+		record.change(time.Minute+time.Millisecond, func() { record.reads = 0 })
 		wantMissing(t, "while the store is down", waiting)
+		if record.reads != 12 {
+			t.Errorf("two gateways made %d attempts in a minute of the outage, want 12", record.reads)
+		}
 
 		record.change(0, func() { record.isDown = false })
 		probed.CatchUp(t.Context())
@@ -123,6 +135,7 @@ func TestChecker_KeepsRecording(t *testing.T) {
 		record := &fakeRecord{names: []string{History.Name}, isFull: true}
 		wantMissing(t, "on a full store", start(t, record, Parts{Used: []Part{Registry}, Unset: []Part{History}}), History)
 
+		time.Sleep(time.Hour)
 		record.change(time.Second, func() { record.isFull = false })
 		if got, _ := record.InUse(t.Context()); !slices.Contains(got, Registry.Name) {
 			t.Errorf("a second after the store got space, it has %q, want the registry too", got)
