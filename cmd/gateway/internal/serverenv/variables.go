@@ -29,6 +29,7 @@ var (
 		{Name: "GATEWAY_UPSTREAM", Meaning: "URL of the API behind the gateway"},
 		{Name: "GATEWAY_ADDR, GATEWAY_ADMIN_ADDR", Meaning: "where to listen"},
 		{Name: "GATEWAY_*", Meaning: "all other settings: see docs/reference/settings.md or man gateway"},
+		{Name: "TMPDIR", Meaning: "directory for large request bodies"},
 		{Name: "OTEL_*", Meaning: "where to send traces"},
 	})
 
