@@ -21,7 +21,7 @@ func TestRefusal_TellsTheStoreWhoAsksAndTheClientWhatToDo(t *testing.T) {
 	})
 
 	for i, forwardedFor := range []string{"", "198.51.100.1"} {
-		request := httptest.NewRequest(http.MethodPost, "/locks/a/lease", strings.NewReader(`{"ttl_seconds":30}`))
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/locks/a/lease", strings.NewReader(`{"ttl_seconds":30}`))
 		request.Header.Set("Authorization", "Bearer "+f.key)
 		request.Header.Set("Content-Type", "application/json")
 		request.Header.Set(HeaderLockToken, uuid.NewString())

@@ -124,7 +124,7 @@ func resyncSlowly(r *round, replica *redistest.Server) {
 // as an online replica, but it confirms nothing.
 func freezeBesideBackupTool(r *round, replica *redistest.Server) {
 	host, port, _ := strings.Cut(r.redis.primary.Addr, ":")
-	cmd := exec.CommandContext(context.Background(), testkit.Program(r.t, "redis-cli"), "-h", host, "-p", port, "--replica")
+	cmd := exec.CommandContext(context.Background(), testkit.Program(r.t, "redis-cli"), "-h", host, "-p", port, "--replica") //nolint:gosec // our own server
 	tool := harness.StartProcess(r.t, cmd)
 	r.redis.until(r.redis.primary, "port=0,state=online", "info", "replication")
 

@@ -44,18 +44,18 @@ func (zeros) Read(p []byte) (int, error) {
 }
 
 // store stores a body of size bytes, which stays open until the test ends.
-func store(t *testing.T, s *Spool, owner Owner, size int64) (*Body, error) {
+func store(t *testing.T, s *Spool, owner Owner, size int64) error {
 	b := s.NewBody(owner, nil)
 	t.Cleanup(func() { _ = b.Close() })
 
 	_, err := b.ReadFrom(io.LimitReader(zeros{}, size))
-	return b, err
+	return err
 }
 
 func wantStore(t *testing.T, s *Spool, owner Owner, size int64, want error) {
 	t.Helper()
 	before := s.Usage()
-	if _, err := store(t, s, owner, size); !errors.Is(err, want) {
+	if err := store(t, s, owner, size); !errors.Is(err, want) {
 		t.Fatalf("storing %d bytes for %+v with %+v in use: got %v, want %v", size, owner, before, err, want)
 	}
 	if got := s.Usage(); want != nil && got != before {
@@ -153,7 +153,7 @@ func TestSpool_FilesTakeAtMostHalfOfTheFreeSpace(t *testing.T) {
 	for range 20 {
 		owner := Owner{IsAuthenticated: true, Project: uuid.New()}
 		for err := error(nil); err == nil; {
-			_, err = store(t, s, owner, blockSize)
+			err = store(t, s, owner, blockSize)
 		}
 	}
 
