@@ -40,43 +40,38 @@ func parsableCookies(header []byte) []byte {
 	return []byte(strings.Join(cookies, ";"))
 }
 
-// addCookiePlaceholders adds an empty "team=" cookie if the client sent "team; team=red". fasthttp reads the bare word as a
-// value without a name, but net/http reads it as an empty team cookie, which would hide the one that a hook sets.
-// Without the placeholder, setting team=red wouldn't count as a change, so mergeCookies wouldn't drop the bare word.
-func addCookiePlaceholders(to *fasthttp.RequestHeader, lines []byte) {
-	if to.Cookie("") == nil {
-		return
-	}
-
-	cookies := cookiesByName(lines)
-	for _, word := range slices.Compact(cookies[""]) {
-		if cookies[word] != nil {
-			to.Add(fasthttp.HeaderCookie, word+"=")
-		}
-	}
-}
-
 // mergeCookies returns the Cookie header to send to the API. Cookies that no hook touched come first, exactly as the
 // client sent them. The arguments are three versions of the header lines: as the client sent them, as the hooks
 // received them, and as the hooks left them.
 func mergeCookies(sent, before, after []byte) []byte {
 	original, updated := cookiesByName(before), cookiesByName(after)
-	changed := map[string]bool{}
-	for name := range original {
-		changed[name] = true // deleted, unless the next loop finds it
+	placeholders := placeholderNames(sent)
+	if !slices.Equal(original[sweepDetector], updated[sweepDetector]) {
+		removePlaceholders(original, placeholders)
+		removePlaceholders(updated, placeholders)
 	}
-	for name := range updated {
-		changed[name] = !slices.Equal(original[name], updated[name])
+
+	changed, changedSpellings := map[string]bool{}, map[string]bool{}
+	for _, cookies := range []map[string][]string{original, updated} {
+		for name := range cookies {
+			changed[name] = !slices.Equal(original[name], updated[name])
+			isElement := strings.Contains(name, "]") // changing cart[a] must not drop cart[b]
+			if changed[name] && !isElement {
+				changedSpellings[spellingKey(name)] = true
+			}
+		}
 	}
 
 	var merged [][]byte
 	for name, cookie := range cookiesIn(sent) {
-		if !changed[string(name)] && !changed[string(cookie)] { // the API may read a bare word as a name
+		if !changed[string(name)] && !changedSpellings[spellingKey(nameOrWord(name, cookie))] {
 			merged = append(merged, cookie)
 		}
 	}
 	for name, cookie := range cookiesIn(after) {
-		if changed[string(name)] {
+		// Unlike SetCookie, adding a cookie leaves its placeholders in the header.
+		isLeftover := placeholders[string(name)] && len(cookie) == len(name)+len("=") && len(updated[string(name)]) > 1
+		if changed[string(name)] && !isLeftover {
 			merged = append(merged, cookie)
 		}
 	}
@@ -123,6 +118,9 @@ func (r *result) restoreCookies(sent []byte) {
 			r.added[i].Value = mergeCookies(sent, r.before, slices.Concat(h.Name, []byte(": "), h.Value))
 		}
 	}
+
+	// The header is empty if only placeholders were left.
+	r.added = slices.DeleteFunc(r.added, func(h Header) bool { return len(h.Value) == 0 && isNamed(h.Name, fasthttp.HeaderCookie) })
 }
 
 func setsCookie(h Header) bool { return isNamed(h.Name, fasthttp.HeaderSetCookie) }

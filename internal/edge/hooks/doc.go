@@ -22,6 +22,7 @@
 //   - With Expect: 100-continue, the hooks run once, before the body is sent.
 //   - A request is never forwarded if a hook returns an error or sets a status, even after c.Next.
 //   - Deleting a request header also deletes its other spellings, like X_Debug for X-Debug.
+//   - If the client sends an ambiguous header or cookie name, hooks also see empty placeholders, which aren't forwarded.
 //   - If a hook sets a request header, TRACE and TRACK get a 403, because the API would echo the header.
 //   - If a hook and the API set the same cookie, the API's value wins.
 //   - Cross-origin requests are detected by Sec-Fetch-Site or, failing that, by comparing Origin with the host.

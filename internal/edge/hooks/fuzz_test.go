@@ -16,7 +16,7 @@ func FuzzCookies(f *testing.F) {
 	for _, seed := range []string{
 		"session=1", `a=1; session="2"; team=blue`, "a=1\nsession=2; session=3", `session={"a":1}; b=2; session = "\61"`, `team="\141"; team=red`,
 		`prefs={"theme":"dark"}; q="a b"; twice=2; dir=c:\d; twice=1; bare; empty=; session=1`, "=session=1;;=", "",
-		"team=red; team=blue", "team=green; team=blue", "team; team=red", "team",
+		"team=red; team=blue", "team=green; team=blue", "team; team=red", "team", "Team=blue; team=red", "team[]=blue; a.b=1; a_b=2", "%73ession=1",
 	} {
 		f.Add(seed)
 	}
@@ -77,11 +77,11 @@ func cookieValues(headers []string, name string) (values []string) {
 	return values
 }
 
-// otherCookies returns the text of each cookie that FuzzCookies's hook doesn't change.
+// otherCookies returns the text of each cookie that FuzzCookies's hook doesn't change, under any spelling.
 func otherCookies(headers []string) (cookies []string) {
 	for cookie := range strings.SplitSeq(strings.Join(headers, ";"), ";") {
 		name, _, _ := strings.Cut(cookie, "=")
-		if cookie = strings.Trim(cookie, " \t"); cookie != "" && !slices.Contains([]string{"session", "team"}, strings.Trim(name, " \t")) {
+		if cookie = strings.Trim(cookie, " \t"); cookie != "" && !slices.Contains([]string{"session", "team"}, spellingKey(strings.Trim(name, " \t"))) {
 			cookies = append(cookies, cookie)
 		}
 	}
