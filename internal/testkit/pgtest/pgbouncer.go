@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/project-locks/gateway/internal/testkit"
@@ -22,10 +23,12 @@ unix_socket_dir =
 auth_file = %s
 pool_mode = transaction
 server_round_robin = 1
+%s
 `
 
-// StartPgBouncer starts PgBouncer in transaction mode and returns the URL that the gateway should connect to.
-func (d Database) StartPgBouncer(t testing.TB) (url string) {
+// StartPgBouncer starts PgBouncer in transaction mode and returns the URL that the gateway should connect to. The
+// given settings, such as "max_client_conn = 1", are added to its configuration.
+func (d Database) StartPgBouncer(t testing.TB, settings ...string) (url string) {
 	t.Helper()
 	dir := tempDir(t)
 	addr := redistest.FreeAddr(t)
@@ -34,7 +37,7 @@ func (d Database) StartPgBouncer(t testing.TB) (url string) {
 	users := filepath.Join(dir, "users")
 	config := filepath.Join(dir, "pgbouncer.ini")
 	writeFile(t, users, fmt.Appendf(nil, "%q %q\n", "gateway", Password))
-	writeFile(t, config, fmt.Appendf(nil, bouncerConfig, serverPort, port, users))
+	writeFile(t, config, fmt.Appendf(nil, bouncerConfig, serverPort, port, users, strings.Join(settings, "\n")))
 
 	bouncer := launch(t, command(t, "pgbouncer", config), "process up")
 	t.Cleanup(func() {
