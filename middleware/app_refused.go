@@ -11,10 +11,10 @@ import (
 )
 
 // A refused request keeps its connection if its chunked body ends within these limits. Always closing the connection
-// would force a retrying client to repeat the TLS handshake after each 429.
+// would force a retrying client to repeat the TLS handshake after each 429, and make Node's pipeline throw.
 const (
-	refusedBodyWait = 2 * time.Millisecond // many clients send even a small body in several packets
-	maxRefusedBody  = 256 << 10            // bytes; fasthttp's limit for an unread body of known length
+	refusedBodyWait = 500 * time.Millisecond // a client that streams its body may pause between small pieces
+	maxRefusedBody  = 256 << 10              // bytes; fasthttp's limit for an unread body of known length
 )
 
 // discardRefusedBody reads the rest of a chunked body if the response is a refusal. If the body doesn't end within the
@@ -35,6 +35,8 @@ func discardRefusedBody(c *fasthttp.RequestCtx) {
 	}
 	_ = c.SetReadDeadline(deadline) // fails only on a closed connection; fasthttp clears it before the next request
 
+	// Anyone can be refused, so don't count the connection as busy while it waits, and let the listener evict it.
+	clientconn.EndRequest(c.Conn())
 	if _, err := io.CopyN(io.Discard, body, maxRefusedBody+1); !errors.Is(err, io.EOF) {
 		c.SetConnectionClose()
 	}

@@ -2,20 +2,24 @@ package middleware
 
 import (
 	"io"
+	"net"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // refusingApp refuses every request without reading its body. For a forwarded request, it first calls beforeRefusal.
-func refusingApp(beforeRefusal func()) *fiber.App {
-	app := NewApp(Observer{HasRegistry: true}, func(*fasthttp.RequestCtx) error {
-		beforeRefusal()
+func refusingApp(beforeRefusal func(*fasthttp.RequestCtx)) *fiber.App {
+	app := NewApp(Observer{HasRegistry: true}, func(c *fasthttp.RequestCtx) error {
+		beforeRefusal(c)
 		return Forbidden("No.")
 	})
 	app.Use(NotFound)
@@ -28,7 +32,7 @@ func chunkedHead(path, headers string) string {
 
 func TestRefusedBody_AnnouncesCloseUnlessItEnds(t *testing.T) {
 	t.Parallel()
-	address := listen(t, refusingApp(func() {}), nil)
+	address := listen(t, refusingApp(func(*fasthttp.RequestCtx) {}), nil)
 	largeHeader := "Cookie: " + strings.Repeat("a", typicalHeaderBytes) + "\r\n" // cleared before the body is read
 	large := strings.Repeat("1000\r\n"+strings.Repeat("a", 0x1000)+"\r\n", maxRefusedBody/0x1000+1)
 
@@ -50,13 +54,23 @@ func TestRefusedBody_AnnouncesCloseUnlessItEnds(t *testing.T) {
 	}
 }
 
-func TestRefusedBody_WaitsForASecondPacketUnlessConnectionsAreScarce(t *testing.T) {
+func TestRefusedBody_WaitsForSlowPiecesUnlessConnectionsAreScarce(t *testing.T) {
 	t.Parallel()
 	refuse := func(connections int) *http.Response {
-		clients := make(chan io.Writer, 1)
-		app := refusingApp(func() { _, _ = io.WriteString(<-clients, "1\r\na\r\n0\r\n\r\n") })
-		client, send := dial(t, listenWithLimit(t, app, nil, connections))
-		clients <- client
+		refused := make(chan struct{})
+		client, send := dial(t, listenWithLimit(t, refusingApp(func(*fasthttp.RequestCtx) { close(refused) }), nil, connections))
+
+		var sending sync.WaitGroup
+		defer sending.Wait()
+		sending.Go(func() {
+			<-refused
+			for range 4 {
+				time.Sleep(20 * time.Millisecond)
+				_, _ = io.WriteString(client, "3\r\nabc\r\n")
+			}
+			_, _ = io.WriteString(client, "0\r\n\r\n")
+		})
+
 		response, _ := send(chunkedHead("/orders", ""))
 		return response
 	}
@@ -67,4 +81,27 @@ func TestRefusedBody_WaitsForASecondPacketUnlessConnectionsAreScarce(t *testing.
 	if !refuse(1).Close {
 		t.Error("refusal on the listener's last connection: got no Connection: close, want it to close instead of waiting")
 	}
+}
+
+// Refusals need no credential, so their waits must not use up the capacity of other clients.
+func TestRefusedBody_WaitingConnectionIsNotBusy(t *testing.T) {
+	t.Parallel()
+	conns := make(chan net.Conn, 1)
+	address := listenWithLimit(t, refusingApp(func(c *fasthttp.RequestCtx) { conns <- c.Conn() }), nil, 100)
+
+	testkit.Eventually(t, "no connection is busy halfway through the wait", func() bool {
+		client, send := dial(t, address)
+		began := time.Now()
+		if _, err := io.WriteString(client, chunkedHead("/orders", "")); err != nil {
+			t.Fatal(err)
+		}
+		conn := testkit.Receive(t, conns, "the refusal")
+
+		time.Sleep(refusedBodyWait / 2)
+		busy := clientconn.PressureOn(conn).Listener.Used
+		isWaiting := time.Since(began) < refusedBodyWait
+
+		send("0\r\n\r\n")
+		return isWaiting && busy == 0
+	})
 }
