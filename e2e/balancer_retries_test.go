@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
@@ -49,6 +50,43 @@ func TestBalancer_DocumentedHAProxyResendsOnlyUnansweredRenewals(t *testing.T) {
 			}
 		}
 	}
+}
+
+// haproxy can send its only retry on another idle connection that is dead too. The manual states that limit, and
+// suggests an option that removes it.
+func TestBalancer_DocumentedOptionResendsRenewalsOnNewConnections(t *testing.T) {
+	t.Parallel()
+	section := harness.ReadFile(t, fixture.PageSection(t, "../docs/load-balancers.md", "When a gateway crashes"))
+	advice := regexp.MustCompile("add\\s`(option [a-z-]+)`").FindStringSubmatch(section)
+	if advice == nil {
+		t.Fatalf("the manual suggests no option to add:\n%s", section)
+	}
+
+	for option, want := range map[string]int{"": http.StatusBadGateway, advice[1]: http.StatusOK} {
+		balancer := harness.New(t, nil) // never started; only used to create the client
+		balancer.URL = "http://" + startHAProxyWith(t, "default_backend with_store", withStoreBackend(t, "../deploy/haproxy/regional.cfg"), option,
+			"server one "+startForgetfulGateway(t), "server two "+startForgetfulGateway(t))
+
+		// The first two renewals leave an idle connection to each gateway.
+		for i, want := range []int{http.StatusOK, http.StatusOK, want} {
+			if got := balancer.Client(t, uuid.New()).Do(harness.Renew("a", uuid.New(), 30)).Status; got != want {
+				t.Errorf("renewal %d with the extra line %q: got status %d, want %d", i+1, option, got, want)
+			}
+		}
+	}
+}
+
+// startForgetfulGateway starts a mock that drops each connection on its second request, like a firewall that has
+// forgotten an idle connection. It returns the mock's address.
+func startForgetfulGateway(t *testing.T) string {
+	var used sync.Map
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if _, isReused := used.LoadOrStore(r.RemoteAddr, true); isReused {
+			panic(http.ErrAbortHandler)
+		}
+	}))
+	t.Cleanup(server.Close)
+	return strings.TrimPrefix(server.URL, "http://")
 }
 
 // withStoreBackend returns a recipe's backend for lock requests, without its servers and their options.

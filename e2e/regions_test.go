@@ -90,9 +90,10 @@ func (l *link) opened() int {
 	return len(l.conns)
 }
 
-// closeConnections closes the link's side of each connection and waits for the client to close its side. Without the
-// wait, haproxy could send a request on one closed connection and its only retry on another.
-func (l *link) closeConnections(t *testing.T) {
+// closeAndAwaitHAProxy closes the link's side of each connection, and waits until haproxy has noticed and closed its
+// side. Until then, haproxy can send a renewal on one dead connection and its only retry on another, as
+// TestBalancer_DocumentedOptionResendsRenewalsOnNewConnections shows.
+func (l *link) closeAndAwaitHAProxy(t *testing.T) {
 	t.Helper()
 	l.mu.Lock()
 	conns := slices.Clone(l.conns)
@@ -202,8 +203,8 @@ func TestRegions_DocumentedHAProxyRoutesLocksToHomeRegion(t *testing.T) {
 		t.Errorf("%d consecutive clients opened %d connections to the home gateway, want about one", clients, before)
 	}
 
-	// An idle connection that was closed is replaced.
-	r.link.closeConnections(t)
+	// Once haproxy has noticed that its idle connections are closed, it opens a new one.
+	r.link.closeAndAwaitHAProxy(t)
 	r.visitor(t).Renew("report", owner, 600).Granted(http.StatusOK)
 	if r.link.opened() == before {
 		t.Error("the renewal didn't use a new connection to home")
