@@ -59,6 +59,9 @@ func New(dir string, maxFiles int) *Spool {
 	return s
 }
 
+// MaxFiles returns how many of the upstreams' descriptors may be temporary files. The rest are for sending them.
+func MaxFiles(descriptors int) int { return max(1, descriptors/4) }
+
 // CheckDir returns an error that wraps [ErrUnusable] unless bodies can be written to dir.
 func CheckDir(dir string) error {
 	err := writePage(dir)
