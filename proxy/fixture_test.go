@@ -46,7 +46,8 @@ type gateway struct {
 	app   *fiber.App
 	proxy *proxy.Proxy
 	store *stubStore
-	audit keptAudit // zero unless AuditForwarded is set
+	log   *testkit.Log // the service log's lines about single requests
+	audit keptAudit    // zero unless AuditForwarded is set
 
 	verifier *auth.Verifier
 	issuers  *auth.Issuers
@@ -93,7 +94,9 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 		g.audit = newKeptAudit(io.Discard, middleware.AuditConfig{Forwarded: settings.AuditForwarded})
 		t.Cleanup(func() { _ = g.audit.Close(context.Background()) })
 	}
-	g.app = middleware.NewApp(middleware.Observer{Requests: telemetry.NewRequests(), Audit: g.audit.Audit}, g.proxy.Handle)
+	g.log = &testkit.Log{}
+	logger := g.log.Logger()
+	g.app = middleware.NewApp(middleware.Observer{Requests: telemetry.NewRequests(), Audit: g.audit.Audit, Logger: logger}, g.proxy.Handle)
 	g.offerHTTP2(listener)
 	testkit.ServeApp(t, g.app, listener)
 	t.Cleanup(func() {
