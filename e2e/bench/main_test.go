@@ -5,6 +5,8 @@ package bench
 
 import (
 	"flag"
+	"log"
+	"os"
 	"testing"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
@@ -16,6 +18,9 @@ var (
 )
 
 func TestMain(m *testing.M) {
+	if stack := os.Getenv("APP_STACK"); stack != "" { // started by startApp
+		log.Fatal(serveApp(stack))
+	}
 	flag.Parse()
 
 	var suite harness.Suite
