@@ -86,15 +86,16 @@ func (p *protector) warnIfAnswered(next fiber.Handler) fiber.Handler {
 	var warn sync.Once
 	return func(host *fiber.Ctx) error {
 		p.wrapLater()
+		host.Locals(unansweredKey{}, true)
 		err := next(host)
 
-		key := guardKey{p.check.Locks.Admission}
 		isSuccess := err == nil && host.Response().StatusCode() < fiber.StatusMultipleChoices
-		if !isSuccess || host.Method() == fiber.MethodOptions || host.Locals(key) != nil || host.Locals(answeredKey{}) != nil {
+		wasBypassed := host.Locals(unansweredKey{}) != nil && host.Locals(guardKey{p.check.Locks.Admission}) == nil
+		if !isSuccess || !wasBypassed || host.Method() == fiber.MethodOptions {
 			return err
 		}
 
-		host.Locals(answeredKey{}, true) // so that the middleware in front of next doesn't get the blame too
+		markAnswered(host) // so that the middleware in front of next doesn't get the blame too
 		warn.Do(func() {
 			p.check.log().Warn("middleware that was added before Protect answered a request, so the policy didn't apply to it; "+
 				"unless its responses are public, add it after Protect", "path", pathOf(sentPath(host)))
@@ -103,5 +104,7 @@ func (p *protector) warnIfAnswered(next fiber.Handler) fiber.Handler {
 	}
 }
 
-// answeredKey is the Locals key that marks a request whose response is accounted for, although it reached no checkpoint.
-type answeredKey struct{}
+// unansweredKey is a Locals key that is set until it's known who answered a request that reached no checkpoint.
+type unansweredKey struct{}
+
+func markAnswered(host *fiber.Ctx) { host.Context().RemoveUserValue(unansweredKey{}) }

@@ -25,7 +25,7 @@ func TestNew_RejectsInvalidConfig(t *testing.T) {
 		"set together with Secret":                   {Store: store, Secret: secret, Settings: &configs.Settings{}},
 		"from configs.Load":                          {Store: store, Settings: &configs.Settings{}},
 		"open your current store":                    {Store: store, Stores: stores.FromSettings},
-		"set without Settings":                       {Secret: secret, Stores: stores.FromSettings},
+		"set without Env or Settings":                {Secret: secret, Stores: stores.FromSettings},
 		"store file":                                 {Store: boltstore.At(t.TempDir()), Secret: secret},
 	} {
 		if g, err := gateway.New(config); g != nil || err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hidden") {

@@ -7,7 +7,7 @@ import (
 )
 
 // onlyWithServe is the explanation used by embeddedWarnings.
-const onlyWithServe = "has no effect on Protect, Handler and guards, because your app serves their requests; it applies only to Serve"
+const onlyWithServe = "has no effect on Handler, Protect and guards, because your app serves their requests; it applies only to Serve"
 
 // embeddedWarnings returns a warning for each setting and field that needs the gateway's own listener.
 func (g *Gateway) embeddedWarnings(p *policy.Policy) (warnings []string) {

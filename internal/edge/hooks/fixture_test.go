@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"log/slog"
 	"maps"
 	"net"
 	"net/http"
@@ -82,7 +81,7 @@ func start(t testing.TB, s setup) *program {
 	s.Settings = &settings
 	s.Store = boltstore.At(filepath.Join(t.TempDir(), "locks.db"))
 	s.AuditLog = p.audit
-	s.Logger = slog.New(slog.NewTextHandler(p.log, nil))
+	s.Logger = p.log.Logger()
 	p.Gateway, err = gateway.New(s.Config)
 	must(t, err)
 	p.serve()
