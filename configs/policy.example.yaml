@@ -9,8 +9,7 @@ unlisted_projects: deny      # a project without an entry below gets 403; with a
 
 default:
   locks_per_minute: 600      # for every project that doesn't set its own; 1 to 1000000000
-  # holder_reserve: 600      # extra renewals and releases per minute; 0 to 1000000000;
-  #                          # default: locks_per_minute, but at least 600
+  # holder_reserve: 600      # extra renewals and releases per minute; none if not set
   # max_leases: 10000        # locks that a project can hold at the same time
   # requests_per_minute: 6000 # forwarded requests; unlimited if not set
 

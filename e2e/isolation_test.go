@@ -53,7 +53,7 @@ func TestHolderReserve_KeepsLocksOfAnExhaustedProject(t *testing.T) {
 	project, owner := uuid.New(), uuid.New()
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_STORE":       harness.StartRedis(t).URL(),
-		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fixture.LockQuota(project, 20)),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fixture.LockQuota(project, 20)+"    holder_reserve: 20\n"),
 	})
 	c := g.Client(t, project)
 	c.Acquire("key", owner, 300).Granted(http.StatusCreated)

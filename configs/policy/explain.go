@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -33,7 +32,6 @@ func (p *Policy) explainLimits(planName string, own Limits) []Explanation {
 	plan := p.plans[planName]
 
 	standard := builtIn
-	standard.HolderReserve = defaultReserve(cmp.Or(own.LocksPerMinute, plan.LocksPerMinute, p.defaults.LocksPerMinute))
 	standard.BillingDay = 1 // Policy.Project leaves an unset billing day at 0, which means the same
 
 	all := override(standard.explain(limitdef.SourceBuiltIn), p.defaults.explain("default"))

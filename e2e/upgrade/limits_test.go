@@ -131,8 +131,8 @@ routes: {/: {auth: deny}, /slow: {auth: required}, /chat: {auth: required, cost:
 
 func TestLimits_ShareTheHoldersReserve(t *testing.T) {
 	t.Parallel()
-	const limit = 610 // just above the smallest default reserve
-	policy := fmt.Sprintf("default: {locks_per_minute: %d}", limit)
+	const limit = 100
+	policy := fmt.Sprintf("default: {locks_per_minute: %d, holder_reserve: %[1]d}", limit)
 	previous, current := startBoth(t, policy, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s"})
 
 	testkit.InOneMinute(t, func(t testing.TB) {

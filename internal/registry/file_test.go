@@ -10,15 +10,15 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-func TestPolicy_HolderReserveDefaultsToTheProjectsLockQuota(t *testing.T) {
+func TestPolicy_HolderReserveOfZeroOverridesThePlan(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
-		g := start(t, db, "plans: {pro: {locks_per_minute: 2400}}")
+		g := start(t, db, "plans: {pro: {holder_reserve: 2400}}")
 		g.must(g.create(acme, `{"plan": "pro", "holder_reserve": 0}`))
 
 		for _, step := range []struct {
 			change string
 			want   int64
-		}{{`{"holder_reserve": null}`, 2400}, {`{"locks_per_minute": 9000}`, 9000}} {
+		}{{`{"holder_reserve": null}`, 2400}, {`{"holder_reserve": 0}`, 0}} {
 			g.must(g.patch(acme, step.change))
 			if got := g.Policy().Project(acme).HolderReserve; got != step.want {
 				t.Errorf("after %s, the reserve is %d, want %d", step.change, got, step.want)

@@ -17,7 +17,7 @@ import (
 func TestConsole_FreesExactlyOneLease(t *testing.T) {
 	project, secret := uuid.New(), strings.Repeat("k", auth.MinSecretBytes)
 	g := clitest.StartGateway(t, map[string]string{
-		"GATEWAY_POLICY_FILE": clitest.WritePolicy(t, "default: {locks_per_minute: 1, holder_reserve: 0}"), // the acquire uses up this limit
+		"GATEWAY_POLICY_FILE": clitest.WritePolicy(t, "default: {locks_per_minute: 1}"), // the acquire uses up this limit
 	})
 	mint := func(kind auth.Kind, project uuid.UUID) string {
 		key, err := auth.Mint([]byte(secret), auth.Grant{Kind: kind, Project: project, KeyID: "operator", IssuedAt: time.Now()})
