@@ -1,6 +1,7 @@
 package middleware
 
 import (
+	"bytes"
 	"net/http"
 	"strings"
 	"testing"
@@ -66,7 +67,7 @@ func TestProtocol_LockStaysHeldDuringMarginAndGrace(t *testing.T) {
 }
 
 func TestProtocol_EveryOperationGets429UntilTheNextMinute(t *testing.T) {
-	hardLimit, err := policy.Parse("policy.yaml", []byte("default: {locks_per_minute: 1, holder_reserve: 0}"))
+	hardLimit, err := policy.Parse("policy.yaml", []byte("default: {locks_per_minute: 1}"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,6 +93,56 @@ func TestProtocol_EveryOperationGets429UntilTheNextMinute(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestProtocol_HolderReportsAJobsSuccessOverTheQuota(t *testing.T) {
+	const run = "; started=2000-01-01T00:00:00Z"
+	const success, failure = "succeeded; period=60" + run, "failed" + run
+
+	for name, limits := range map[string]string{"no reserve": "locks_per_minute: 2", "a spent reserve": "locks_per_minute: 1, holder_reserve: 1"} {
+		parsed, err := policy.Parse("policy.yaml", []byte("default: {"+limits+"}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		testWaiting(t, func(t *testing.T, w *waitingTest) {
+			w.locks.Policy = func() *policy.Policy { return parsed }
+			owner := uuid.New()
+			w.do("acquire", owner)
+			w.do("renew", owner)
+
+			for _, step := range []struct {
+				operation, job string
+				token          uuid.UUID
+				want           int
+			}{
+				{operation: "renew", job: success, token: owner, want: http.StatusTooManyRequests},
+				{operation: "release", job: failure, token: owner, want: http.StatusTooManyRequests},
+				{operation: "release", job: success, token: uuid.New(), want: http.StatusTooManyRequests},
+				{operation: "release", job: success, token: owner, want: http.StatusNoContent},
+			} {
+				w.job = step.job
+				if got := w.do(step.operation, step.token); got.status != step.want {
+					t.Errorf("%s: %s with %q, by the holder: %t: got %v, want %d", name, step.operation, step.job, step.token == owner, got, step.want)
+				}
+			}
+		})
+	}
+}
+
+func TestProtocol_LockTokenIsNeverTheRequestID(t *testing.T) {
+	for _, id := range []string{strings.ToLower(lockTokenText), strings.ToUpper(lockTokenText)} {
+		f := newFixture(t, released)
+		response, _ := f.sendAs(id, http.MethodDelete, "/locks/a/lease", "")
+
+		got := response.Header.Get(HeaderRequestID)
+		if response.StatusCode != http.StatusNoContent || uuid.Validate(got) != nil || strings.EqualFold(got, id) {
+			t.Errorf("release with the token as its id: got %d with the id %q, want 204 with a new id", response.StatusCode, got)
+		}
+		if log := strings.ToLower(string(bytes.Join(f.records.Recent(), nil))); strings.Contains(log, strings.ToLower(id)) || !strings.Contains(log, got) {
+			t.Errorf("got the audit lines %s, want the id %s and no token", log, got)
+		}
 	}
 }
 
