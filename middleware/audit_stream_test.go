@@ -83,7 +83,7 @@ func TestEndEvent_HasSameDestinationAsTheRequestEvent(t *testing.T) {
 		"strict":                             {configs.AuditErrors, begun, byAPI, 0, sent, 0},
 		"strict, by the policy":              {configs.AuditErrors, begun, byPolicy, 0, sent, some},
 		"strict, interrupted with a cost":    {configs.AuditErrors, begun, interrupted, 5, sent, some},
-		"the default setting, by a shutdown": {"", success, stopped, 0, some, some},
+		"the default setting, by a shutdown": {"", success, stopped, 0, sent, sent},
 		"off":                                {configs.AuditOff, success, byPolicy, 0, 0, 0},
 	} {
 		got := endStreams(t, c.setting, sent, c.record, c.end, c.credits)

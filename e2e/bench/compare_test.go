@@ -152,7 +152,11 @@ func startMeasured(t *testing.T, path string, given harness.Settings) server {
 }
 
 func startMeasuredGateway(t *testing.T, path string, given harness.Settings) (*harness.Gateway, server) {
-	g := harness.New(t, given)
+	// Audit successes only if the scenario asks for it, so that releases with different defaults do the same work.
+	settings := harness.Settings{"GATEWAY_AUDIT_FORWARDED": "errors"}
+	maps.Copy(settings, given)
+
+	g := harness.New(t, settings)
 	g.Program = path
 	g.Run()
 	return g, server{address: strings.TrimPrefix(g.URL, "http://"), pid: g.Process.PID}

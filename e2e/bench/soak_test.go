@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -50,7 +51,7 @@ func TestSoak(t *testing.T) {
 	s.gateway = harness.Start(t, harness.Settings{
 		"GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": upstream.URL, "GATEWAY_STORE": harness.StartVolatileRedis(t).URL(),
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "default: {locks_per_minute: 1000000}\n"),
-		"GATEWAY_AUDIT_LOG":   harness.WriteFile(t, "audit.log", ""), // too large to keep in memory
+		"GATEWAY_AUDIT_LOG":   os.DevNull, // too large to keep
 	})
 	for range 3 {
 		project := uuid.New()

@@ -39,8 +39,9 @@ func TestScale_QuotasWithARemoteRedis(t *testing.T) {
 
 	redis := harness.StartVolatileRedis(t)
 	g := harness.New(t, harness.Settings{
-		"GATEWAY_STORE":    "redis://" + relay.Distant(t, redis.Addr, 80*time.Millisecond),
-		"GATEWAY_UPSTREAM": "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address,
+		"GATEWAY_STORE":           "redis://" + relay.Distant(t, redis.Addr, 80*time.Millisecond),
+		"GATEWAY_UPSTREAM":        "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address,
+		"GATEWAY_AUDIT_FORWARDED": "errors", // measure usage alone
 		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(`
 default: {requests_per_day: %d, when_usage_unavailable: refuse, locks_per_minute: 100000}
 routes: {/: {auth: required, cost: 1}}`, quota)),
@@ -103,6 +104,7 @@ func TestScale_NewQuotasWithARemoteRedis(t *testing.T) {
 	const routes = "routes: {/: {auth: required}}\n"
 	redis := harness.StartVolatileRedis(t)
 	fleet, s := fixture.NewEmptyFleet(t, "redis://"+relay.Distant(t, redis.Addr, 80*time.Millisecond), harness.BoltURL(t))
+	s["GATEWAY_AUDIT_FORWARDED"] = "errors" // measure usage alone
 	s["GATEWAY_UPSTREAM"] = "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address
 	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", routes)
 	g := harness.New(t, s)

@@ -17,8 +17,7 @@ func TestStrictestPolicy_WorksAsDocumented(t *testing.T) {
 	text := fixture.CodeBlocks(t, guideSection(t, "reference/lock-api.md", "The strictest policy"), "yaml")[0]
 	api := fixture.StartStaticAPI(t, http.StatusOK, "")
 	g := harness.Start(t, harness.Settings{
-		"GATEWAY_POLICY_FILE": checkedPolicy(t, text), "GATEWAY_AUDIT_FORWARDED": "all",
-		"GATEWAY_UPSTREAM": api, "GATEWAY_STORE": harness.StartRedis(t).URL(),
+		"GATEWAY_POLICY_FILE": checkedPolicy(t, text), "GATEWAY_UPSTREAM": api, "GATEWAY_STORE": harness.StartRedis(t).URL(),
 	})
 
 	t.Run("the holder's 601st request is refused", func(t *testing.T) {

@@ -49,7 +49,8 @@ func (r *recording) leaveOpen(project uuid.UUID, path string) {
 	}
 }
 
-// hitLimits covers refusals, failures, and several kinds of credentials and request ids.
+// hitLimits covers successes, which the history stores apart, as well as refusals, failures, and several kinds of
+// credentials and request ids.
 func (r *recording) hitLimits() {
 	page := harness.Get("/page")
 	website := r.g.Mint(r.t, auth.Grant{Kind: auth.Anon, Project: billing, KeyID: "website"})

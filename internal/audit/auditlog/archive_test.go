@@ -110,6 +110,38 @@ func TestArchive_WritesQueuedEventsAfterOutage(t *testing.T) {
 	})
 }
 
+func TestArchive_FullQueueDropsSuccessesFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := &freezable{}
+		h.frozen.Store(true)
+		a := newSharedArchive(t, h, io.Discard)
+
+		added := map[audit.Class]int64{audit.Routine: 50_000, audit.Unchanged: 15_000} // 23 MiB and 7 MiB
+		for _, class := range []audit.Class{audit.Routine, audit.Unchanged} {
+			e := historytest.Entries(class, 1)[0]
+			for range added[class] {
+				a.Add(e)
+			}
+			time.Sleep(time.Minute)
+		}
+		if got := a.state().bytes; got > queueBytes+1000 {
+			t.Errorf("the queue holds %d bytes, want about %d at most", got, queueBytes)
+		}
+
+		h.frozen.Store(false)
+		time.Sleep(time.Minute)
+		stored := map[audit.Class]int64{}
+		_ = h.use(t.Context(), func() {
+			for _, e := range h.entries {
+				stored[e.Class()] += max(1, e.Dropped)
+			}
+		})
+		if stored[audit.Unchanged] != added[audit.Unchanged] || stored[audit.Routine]+stored[audit.Gap] != added[audit.Routine] {
+			t.Errorf("after adding %v: got %v, want every refusal, and a gap for the missing successes", added, stored)
+		}
+	})
+}
+
 func TestArchive_CloseWritesLastEventsOrTimesOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, frozen := range []bool{false, true} {

@@ -93,13 +93,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 }
 
 func (a *Archive) coverageInMemory() Coverage {
-	c := Coverage{Reach: reachOf(a.Recent()), removed: map[audit.Class]time.Time{}}
-	if last := a.recent.lastDropped(); !last.IsZero() {
-		for _, kind := range classNames {
-			c.removed[kind.class] = last
-		}
-	}
-	return c
+	return Coverage{Reach: reachOf(a.Recent()), removed: a.recent.removed()}
 }
 
 // reachOf returns the time of the oldest entry in each class. entries must be sorted oldest first.
@@ -117,6 +111,7 @@ var classNames = []struct {
 }{
 	{audit.Ownership, "changes of ownership"}, {audit.Renewal, "renewals"},
 	{audit.Unchanged, "other lock requests"}, {audit.Forwarded, "forwarded requests"},
+	{audit.Routine, "successful forwarded requests"},
 }
 
 // onlyMemory ends the coverage text of an unshared history. Reports look for it in a gateway's response.
@@ -127,8 +122,7 @@ const inMemory = "The history is only in this gateway's memory; to search all ga
 // ExpiredFor returns the time before which events matching q have aged out. It returns the zero time if the query
 // starts later or the history never held events that old.
 func (c Coverage) ExpiredFor(q audit.Query) time.Time {
-	isWanted := func(class audit.Class) bool { return len(q.Classes) == 0 || slices.Contains(q.Classes, class) }
-	if q.Since.Before(c.cutoff) && slices.ContainsFunc(c.expired, isWanted) {
+	if q.Since.Before(c.cutoff) && slices.ContainsFunc(c.expired, q.MayMatch) {
 		return c.cutoff
 	}
 	return time.Time{}
@@ -144,7 +138,7 @@ func (c Coverage) String() string {
 	if !c.Shared {
 		return reach + " " + onlyMemory
 	}
-	return strings.TrimSpace(reach + " " + c.losses(time.Time{}, nil))
+	return strings.TrimSpace(reach + " " + c.losses(time.Time{}, audit.Query{}))
 }
 
 // start returns the time of the oldest event in any class, or the zero time if there is none. A class whose first event
@@ -169,7 +163,7 @@ func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	case isOwnID && since.IsZero() && len(page.Entries) > 0:
 		since = page.Entries[0].Time.Add(-retrySpan) // other attempts of the request can't be older
 	}
-	return c.losses(since, q.Classes)
+	return c.losses(since, q)
 }
 
 // For describes the parts of the coverage that could affect the result of q. If q found a request by its
@@ -184,8 +178,8 @@ func (c Coverage) For(q audit.Query, page audit.Page) string {
 	return c.Incomplete(q, page)
 }
 
-// losses returns a sentence for each kind of loss since the given time. An empty classes means all classes.
-func (c Coverage) losses(since time.Time, classes []audit.Class) string {
+// losses returns a sentence for each kind of loss since the given time that could affect q.
+func (c Coverage) losses(since time.Time, q audit.Query) string {
 	var sentences []string
 	if c.Dropped > 0 && c.lastGap.After(since) {
 		sentences = append(sentences, c.droppedText())
@@ -194,7 +188,7 @@ func (c Coverage) losses(since time.Time, classes []audit.Class) string {
 		sentences = append(sentences, silenceText(c.silent))
 	}
 
-	if removed := c.removals(since, classes); removed != "" {
+	if removed := c.removals(since, q); removed != "" {
 		sentences = append(sentences, "To stay within its size or age limit, the history has deleted "+removed+".")
 	}
 	return strings.Join(sentences, " ")
@@ -208,11 +202,10 @@ func (c Coverage) droppedText() string {
 }
 
 // removals lists the classes that lost events to early removal since the given time, like "renewals up to 10:04:05 UTC".
-func (c Coverage) removals(since time.Time, classes []audit.Class) string {
+func (c Coverage) removals(since time.Time, q audit.Query) string {
 	var parts, times []string
 	for _, kind := range classNames {
-		wanted := len(classes) == 0 || slices.Contains(classes, kind.class)
-		if last, ok := c.removed[kind.class]; ok && wanted && last.After(since) {
+		if last, ok := c.removed[kind.class]; ok && q.MayMatch(kind.class) && last.After(since) {
 			parts = append(parts, kind.name+" up to "+timeText(last))
 			times = append(times, timeText(last))
 		}

@@ -91,6 +91,7 @@ func TestReadTraffic_WarnsAboutLossesButNotAboutNewHistory(t *testing.T) {
 			"removed for their age":   {history.Losses{Cutoff: hourAgo, Expired: []audit.Class{audit.Forwarded}}, "have expired from the history"},
 			"removed before the span": {history.Losses{Cutoff: now.AddDate(0, 0, -7), Expired: []audit.Class{audit.Forwarded}}, ""},
 			"removed for space":       {history.Losses{Removed: map[audit.Class]time.Time{audit.Forwarded: hourAgo}}, "has deleted forwarded requests"},
+			"successes were removed":  {history.Losses{Removed: map[audit.Class]time.Time{audit.Routine: hourAgo}}, "has deleted successful forwarded requests"},
 			"only locks were removed": {history.Losses{Removed: map[audit.Class]time.Time{audit.Renewal: hourAgo}}, ""},
 			"dropped":                 {history.Losses{Unreported: 3}, "3 events were dropped"},
 		} {

@@ -37,6 +37,7 @@ type Flood struct {
 	Status      int
 	OverQuota   bool // refused by a quota; false for a public credential that all visitors share
 	KnownKey    bool // refused by the gateway, but the credential's owner is known
+	Succeeded   bool // successful requests with an anon key or no credential, in a strict log
 	Interrupted bool // the events are interrupted responses rather than new requests
 
 	EndedBy string // which side ended the streams; set only for end events
@@ -179,6 +180,8 @@ func (f Flood) describe() string {
 		return fmt.Sprintf("responses with status %d broke off", f.Status)
 	case f.EndedBy != "":
 		return "streams were ended by " + eventcode.DescribeEndedBy(f.EndedBy)
+	case f.Succeeded:
+		return fmt.Sprintf("%s with status %d", eventcode.PublicSuccesses, f.Status)
 	case f.anonymous:
 		return fmt.Sprintf("requests without a credential and with status %d", f.Status)
 	case f.Operation == "":

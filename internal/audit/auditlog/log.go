@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"time"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
@@ -30,7 +31,9 @@ type Config struct {
 
 // New returns a Log that writes to out.
 func New(out io.Writer, config Config) *Log {
-	return &Log{config: config, queue: logqueue.New("audit log", out, config.Logger)}
+	l := &Log{config: config, queue: logqueue.New("audit log", out, config.Logger)}
+	l.queue.ReportLosses(l.lossLine)
+	return l
 }
 
 // Destination says where a request is recorded.
@@ -98,20 +101,29 @@ func (l *Log) AddAnonymous(e audit.Event, caller Caller) Destination {
 	return destination
 }
 
-// write queues the entry's line. It ignores errors because the queue counts and logs lost lines itself.
-func (l *Log) write(entry *audit.Entry) {
-	if isRoutine(entry) {
-		_, _ = l.queue.WriteLater(entry.Line)
-		return
+// write queues the entry's line. The queue counts and reports lost lines itself.
+func (l *Log) write(entry *audit.Entry) { l.queue.Add(entry.Line, priorityOf(entry.Class())) }
+
+// priorityOf ranks the classes for when space runs out. Routine events may also be held back to form a batch, so a
+// crash can lose more of them.
+func priorityOf(class audit.Class) logqueue.Priority {
+	switch class {
+	case audit.Routine:
+		return logqueue.Low
+	case audit.Ownership, audit.Gap:
+		return logqueue.High
+	case audit.Renewal, audit.Unchanged, audit.Forwarded:
 	}
-	_, _ = l.queue.Write(entry.Line)
+	return logqueue.Normal
 }
 
-// isRoutine reports whether e may be buffered and written in a later batch. Buffered events are lost in a crash, so
-// only two kinds qualify: a successful forwarded request that doesn't depend on a lock, and the normal end of a stream.
-func isRoutine(e *audit.Entry) bool {
-	isOrdinaryEnd := e.Operation == audit.Stream && !eventcode.IsByGateway(e.EndedBy)
-	return (e.Operation == audit.Forward || isOrdinaryEnd) && e.OK() && e.LockKey == "" && e.Summary == ""
+// lossLine returns the summary that tells the log's readers about missing lines.
+func (l *Log) lossLine(loss logqueue.Loss) []byte {
+	const format = "%d lines were dropped from this log since %s, because it wasn't written fast enough; %d were for successful forwarded requests"
+	return audit.NewEntry(audit.Event{
+		Summary: fmt.Sprintf(format, loss.Lines, loss.Since.UTC().Format(time.RFC3339), loss.Low),
+		Dropped: loss.Lines, Time: time.Now(), Gateway: l.config.Gateway,
+	}).Line
 }
 
 // Err returns an error while lines can't be written.

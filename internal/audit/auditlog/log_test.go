@@ -1,8 +1,10 @@
 package auditlog
 
 import (
+	"bytes"
 	"errors"
 	"io"
+	"log/slog"
 	"net/http"
 	"strings"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/testkit"
@@ -86,5 +89,48 @@ func TestLog_MasksKeysInNames(t *testing.T) {
 	}
 	if got := out.String(); strings.Count(got, mask.Name(name)) != 3*4 || strings.Contains(got, issuedkey.Marker) {
 		t.Errorf("want four masked names each in the history, the log and the first line, but got\n%s", got)
+	}
+}
+
+// stalledLog blocks every write until resume is closed.
+type stalledLog struct {
+	bytes.Buffer
+	resume chan struct{}
+}
+
+func (l *stalledLog) Write(p []byte) (int, error) {
+	<-l.resume
+	return l.Buffer.Write(p)
+}
+
+func TestLog_StalledLogKeepsLockLinesAndReportsTheRest(t *testing.T) {
+	const flood = 30_000 // more than the queue holds
+	out := &stalledLog{resume: make(chan struct{})}
+	l := New(out, Config{Keep: func(*audit.Entry) {}, Logger: slog.New(slog.DiscardHandler)})
+	for _, step := range []struct {
+		class  audit.Class
+		events int
+	}{{audit.Routine, flood}, {audit.Forwarded, 10}, {audit.Renewal, flood}, {audit.Ownership, 10}} {
+		e := historytest.Event(step.class, time.Now())
+		for range step.events {
+			l.Add(e)
+		}
+	}
+	close(out.resume)
+	if err := l.Close(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	written := map[audit.Class]int64{}
+	for line := range bytes.Lines(out.Bytes()) {
+		e, err := audit.ParseEntry(line)
+		if err != nil {
+			t.Fatal(err)
+		}
+		written[e.Class()] += max(1, e.Dropped)
+	}
+	missing := 2*flood - written[audit.Routine] - written[audit.Renewal]
+	if written[audit.Forwarded] != 10 || written[audit.Ownership] != 10 || missing == 0 || written[audit.Gap] != missing {
+		t.Errorf("got the lines %v, want all 10 fenced requests and acquires, and a gap of the %d missing lines", written, missing)
 	}
 }

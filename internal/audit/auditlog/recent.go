@@ -1,11 +1,13 @@
 package auditlog
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/logqueue"
 )
 
 // Limits on the events kept in memory.
@@ -14,44 +16,105 @@ const (
 	recentBytes  = 16 << 20 // total size of their lines
 )
 
-// recentEntries holds the most recent entries, bounded by count and size.
+// recentEntries holds the most recent entries, bounded by count and size. It divides its space like a shared history.
 type recentEntries struct {
 	maxEntries, maxBytes int
 
-	mu      sync.Mutex
-	entries []*audit.Entry // oldest first
+	mu    sync.Mutex
+	tiers [logqueue.High + 1]tier // indexed by priority
+	added int64                   // number of entries added since the start
+	count int
+	bytes int
+}
+
+// tier holds the entries of one priority.
+type tier struct {
+	entries []numberedEntry // oldest first
 	bytes   int
 	dropped time.Time // end time of the latest entry that was dropped
+}
+
+// numberedEntry remembers the order in which entries of different tiers were added.
+type numberedEntry struct {
+	entry  *audit.Entry
+	number int64
 }
 
 func newRecentEntries(entries, bytes int) *recentEntries {
 	return &recentEntries{maxEntries: entries, maxBytes: bytes}
 }
 
-// add appends an entry, evicting the oldest ones if necessary.
+// add appends an entry, evicting others if necessary.
 func (r *recentEntries) add(e *audit.Entry) {
+	own := &r.tiers[priorityOf(e.Class())]
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for len(r.entries) > 0 && (len(r.entries) == r.maxEntries || r.bytes+len(e.Line) > r.maxBytes) {
-		r.bytes -= len(r.entries[0].Line)
-		r.dropped = r.entries[0].End()
-		r.entries[0] = nil // lets the garbage collector free the entry
-		r.entries = r.entries[1:]
+	for r.count > 0 && (r.count == r.maxEntries || r.bytes+len(e.Line) > r.maxBytes) {
+		r.evictOldest(r.tierToShrink())
 	}
 
-	r.entries = append(r.entries, e)
+	r.added++
+	own.entries = append(own.entries, numberedEntry{e, r.added})
+	own.bytes += len(e.Line)
+	r.count++
 	r.bytes += len(e.Line)
 }
 
-// snapshot returns a shallow copy of the list so that searches never block add.
-func (r *recentEntries) snapshot() []*audit.Entry {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.Clone(r.entries)
+// tierToShrink returns the tier that has to give up an entry. Ownership changes keep up to three quarters of the space,
+// and routine successes keep a quarter of the rest.
+func (r *recentEntries) tierToShrink() *tier {
+	low, normal, high := r.shareOf(logqueue.Low), r.shareOf(logqueue.Normal), r.shareOf(logqueue.High)
+	switch {
+	case high > 0.75, low+normal == 0:
+		return &r.tiers[logqueue.High]
+	case low > (low+normal)/4:
+		return &r.tiers[logqueue.Low]
+	}
+	return &r.tiers[logqueue.Normal]
 }
 
-func (r *recentEntries) lastDropped() time.Time {
+// shareOf returns the fraction of the space that a tier takes, by count or by size, whichever is higher.
+func (r *recentEntries) shareOf(priority logqueue.Priority) float64 {
+	t := &r.tiers[priority]
+	return max(float64(len(t.entries))/float64(r.maxEntries), float64(t.bytes)/float64(r.maxBytes))
+}
+
+func (r *recentEntries) evictOldest(t *tier) {
+	oldest := t.entries[0].entry
+	t.entries[0].entry = nil // lets the garbage collector free the entry
+	t.entries = t.entries[1:]
+	t.dropped = oldest.End()
+
+	t.bytes -= len(oldest.Line)
+	r.count--
+	r.bytes -= len(oldest.Line)
+}
+
+// snapshot returns the entries, oldest first. The list is a copy, so that searches never block add.
+func (r *recentEntries) snapshot() []*audit.Entry {
+	r.mu.Lock()
+	all := slices.Concat(r.tiers[logqueue.Low].entries, r.tiers[logqueue.Normal].entries, r.tiers[logqueue.High].entries)
+	r.mu.Unlock()
+
+	slices.SortFunc(all, func(a, b numberedEntry) int { return cmp.Compare(a.number, b.number) })
+	entries := make([]*audit.Entry, len(all))
+	for i, numbered := range all {
+		entries[i] = numbered.entry
+	}
+	return entries
+}
+
+// removed returns the time up to which each class may have lost entries. It omits the classes that have lost none.
+func (r *recentEntries) removed() map[audit.Class]time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.dropped
+
+	removed := map[audit.Class]time.Time{}
+	for _, kind := range classNames {
+		if last := r.tiers[priorityOf(kind.class)].dropped; !last.IsZero() {
+			removed[kind.class] = last
+		}
+	}
+	return removed
 }

@@ -1,10 +1,12 @@
 package auditlog
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 )
 
 func TestRecent_IsBounded(t *testing.T) {
@@ -20,6 +22,34 @@ func TestRecent_IsBounded(t *testing.T) {
 		}
 		if got := r.snapshot(); !slices.EqualFunc(got, c.kept, func(e *audit.Entry, size int) bool { return len(e.Line) == size }) {
 			t.Errorf("%s: kept %d lines totaling %d bytes, want lines of sizes %v", name, len(got), r.bytes, c.kept)
+		}
+	}
+}
+
+func TestRecent_EvictsSuccessesFirstAndOwnershipLast(t *testing.T) {
+	type counts = map[audit.Class]int
+	for name, c := range map[string]struct {
+		added []audit.Class // 100 events of each
+		want  counts
+	}{
+		"successes leave the others three quarters": {[]audit.Class{audit.Unchanged, audit.Routine}, counts{audit.Unchanged: 60, audit.Routine: 20}},
+		"the others leave successes a quarter":      {[]audit.Class{audit.Routine, audit.Unchanged}, counts{audit.Unchanged: 60, audit.Routine: 20}},
+		"ownership keeps three quarters":            {[]audit.Class{audit.Ownership, audit.Renewal}, counts{audit.Ownership: 60, audit.Renewal: 20}},
+	} {
+		r := newRecentEntries(80, recentBytes)
+		for _, class := range c.added {
+			for _, e := range historytest.Entries(class, 100) {
+				r.add(e)
+			}
+		}
+
+		got := counts{}
+		for _, e := range r.snapshot() {
+			got[e.Class()]++
+		}
+		isClose := func(a, b int) bool { return max(a-b, b-a) <= 1 }
+		if !maps.EqualFunc(got, c.want, isClose) {
+			t.Errorf("%s: kept %v, want about %v", name, got, c.want)
 		}
 	}
 }

@@ -9,6 +9,7 @@ func TestConstants_MatchValuesInStoredEvents(t *testing.T) {
 	for _, mark := range []struct{ got, released any }{
 		{StatusClientLeft, 499},
 		{Incomplete, "response_incomplete"},
+		{PublicSuccesses, "successful public requests"},
 		{OnlyInTheLog, "; the audit log has each of them"},
 	} {
 		if mark.got != mark.released {

@@ -90,9 +90,27 @@ func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
 		s.lookUp(q.RequestID)
 	}
 
-	s.segments = slices.DeleteFunc(slices.Clone(segments), func(s Segment) bool { return len(q.Classes) > 0 && !slices.Contains(q.Classes, s.class()) })
+	s.segments = segmentsFor(q, segments)
 	slices.SortFunc(s.segments, byLastDescending)
 	return s
+}
+
+// segmentsFor returns the segments that may hold events that match q.
+func segmentsFor(q audit.Query, segments []Segment) []Segment {
+	// 0.27.0 appends all its forwarded requests to a routine segment if there is no Forwarded one. A routine segment is
+	// therefore known to be pure only if it began after a Forwarded one, with a margin for events written late.
+	pureSince := int64(math.MaxInt64)
+	for _, s := range segments {
+		if s.class() == audit.Forwarded {
+			pureSince = min(pureSince, s.First+time.Minute.Microseconds())
+		}
+	}
+
+	return slices.DeleteFunc(slices.Clone(segments), func(s Segment) bool {
+		mayBeMixed := s.isRoutine() && s.First < pureSince
+		isNeeded := q.MayMatch(s.class()) || (mayBeMixed && q.MayMatch(audit.Forwarded))
+		return !isNeeded
+	})
 }
 
 // lookUp restricts the search to the chunks indexed under ids.

@@ -23,3 +23,20 @@ func TestSurplus_SelectsSegmentsToRemove(t *testing.T) {
 		}
 	}
 }
+
+func TestSurplus_RemovesSuccessesFirstButLeavesThemAQuarter(t *testing.T) {
+	segments := []Segment{
+		{Name: "forwarded:1", Last: 1, Size: 100}, {Name: "unchanged:1", Last: 2, Size: 200},
+		{Name: "forwarded:routine:1:packed", Last: 3, Size: 200}, {Name: "forwarded:routine:2", Last: 4, Size: 90},
+	}
+	for size, want := range map[int64][]string{
+		1000: nil,
+		500:  {"forwarded:routine:1:packed"},
+		390:  {"forwarded:1", "forwarded:routine:1:packed"},
+	} {
+		got := limits{now: time.UnixMicro(9), age: time.Hour, size: size}.surplus(segments)
+		if !slices.EqualFunc(got, want, func(s Segment, name string) bool { return s.Name == name }) {
+			t.Errorf("size limit %d: got surplus segments %v, want %v", size, got, want)
+		}
+	}
+}

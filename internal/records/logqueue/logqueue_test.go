@@ -15,6 +15,9 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
+// maxGroups is how many full groups fit in the queue.
+const maxGroups = maxBytes / groupBytes
+
 // sink is a fake log file. Writes block until the reading channel is closed, and fail once space runs out.
 type sink struct {
 	bytes.Buffer
@@ -157,44 +160,44 @@ func wantAfter(t *testing.T, wait time.Duration, out *testkit.Log, want string) 
 	}
 }
 
-func TestWriteLater_BuffersLinesForALimitedTime(t *testing.T) {
+func TestLowLines_BuffersLinesForALimitedTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q, out := startQueue(t)
 		written := ""
 		for range 3 {
-			_, _ = q.WriteLater([]byte("first\n"))
+			q.Add([]byte("first\n"), Low)
 			wantAfter(t, maxDelay-time.Millisecond, out, written)
 
-			_, _ = q.WriteLater([]byte("second\n")) // doesn't extend the delay
+			q.Add([]byte("second\n"), Low) // doesn't extend the delay
 			written += "first\nsecond\n"
 			wantAfter(t, time.Millisecond, out, written)
 		}
 	})
 }
 
-func TestWriteLater_UrgentLineFlushesBufferedLines(t *testing.T) {
+func TestLowLines_UrgentLineFlushesBufferedLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q, out := startQueue(t)
-		_, _ = q.WriteLater([]byte("1\n"))
+		q.Add([]byte("1\n"), Low)
 		wantAfter(t, time.Millisecond, out, "")
 		_, _ = q.Write([]byte("2\n"))
 		wantAfter(t, 0, out, "1\n2\n")
 
 		// Right after a write, an urgent line waits only for batchPause.
-		_, _ = q.WriteLater([]byte("3\n"))
+		q.Add([]byte("3\n"), Low)
 		_, _ = q.Write([]byte("4\n"))
 		wantAfter(t, batchPause, out, "1\n2\n3\n4\n")
 	})
 }
 
-func TestWriteLater_BurstFlushesEarly(t *testing.T) {
+func TestLowLines_BurstFlushesEarly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := New("log", io.Discard, nil)
 		defer q.Close(t.Context()) //nolint:errcheck // can't fail without a file
 
 		// Write more within maxDelay than the queue can hold.
 		for range 2 * maxGroups {
-			_, _ = q.WriteLater(make([]byte, groupBytes))
+			q.Add(make([]byte, groupBytes), Low)
 			if err := q.Err(); err != nil {
 				t.Fatalf("a burst to a working log: %v, want no error", err)
 			}
@@ -208,7 +211,7 @@ func TestQueue_CloseFlushesImmediately(t *testing.T) {
 		q, out := startQueue(t)
 		_, _ = q.Write([]byte("1\n"))
 		synctest.Wait()
-		_, _ = q.WriteLater([]byte("2\n"))
+		q.Add([]byte("2\n"), Low)
 
 		began := time.Now()
 		err := q.Close(t.Context())

@@ -43,7 +43,7 @@ func (q *Queue) addAwaited(line []byte) (*waiters, error) {
 		return nil, errClosed
 	case q.isLate:
 		return nil, q.err
-	case !q.push(line):
+	case !q.push(line, Normal):
 		return nil, errSlow
 	}
 	q.setDue()

@@ -16,7 +16,7 @@ func TestWriteAndWait_ReturnsOnceItsLineIsWritten(t *testing.T) {
 
 		want := ""
 		for range 3 { // after a write, the goroutine would normally pause
-			_, _ = q.WriteLater([]byte("earlier\n"))
+			q.Add([]byte("earlier\n"), Low)
 			err := q.WriteAndWait([]byte("awaited\n"))
 			if want += "earlier\nawaited\n"; err != nil || out.String() != want {
 				t.Errorf("WriteAndWait returned %v while the log had %q; want no error, and %q", err, out, want)

@@ -37,6 +37,9 @@ func Event(class audit.Class, at time.Time) audit.Event {
 		e.Code = "lock_held"
 	case audit.Forwarded:
 		e.Operation = audit.Forward
+	case audit.Routine:
+		e.Operation = audit.Forward
+		e.LockKey = ""
 	case audit.Gap:
 		e.Dropped = 1
 	}

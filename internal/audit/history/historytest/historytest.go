@@ -29,6 +29,7 @@ func Run(t *testing.T, keeper audit.Keeper) {
 		"finds an id that 0.11.0 didn't index": findsUnindexedID,
 		"removes old events":                   removesOld,
 		"keeps changes of ownership longest":   keepsOwnership,
+		"removes successful requests first":    removesSuccessesFirst,
 		"knows what was removed early":         knowsRemovals,
 		"can be checked without a loss":        checksWithoutRemoving,
 		"reports an error when it can't read":  failsWhenClosed,
@@ -48,7 +49,7 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // repeatable
 	start := time.Now().Add(-time.Hour)
 	projects := []string{Project, uuid.NewString()}
-	classes := []audit.Class{audit.Ownership, audit.Renewal, audit.Unchanged, audit.Forwarded}
+	classes := []audit.Class{audit.Ownership, audit.Renewal, audit.Unchanged, audit.Forwarded, audit.Routine}
 	keyed := "sync:" + issuedkey.New("sk-")
 	keyedNames := []string{keyed, mask.Name(keyed), mask.Name("sync:" + issuedkey.New("sk-"))}
 
@@ -197,6 +198,23 @@ func keepsOwnership(t *testing.T, keeper audit.Keeper) {
 	Append(t, h, flood...)
 	if !Has(t, h, owned[0]) || Has(t, h, flood[0]) || !Has(t, h, flood[len(flood)-1]) {
 		t.Error("a flood must push out its own oldest events, and no others")
+	}
+}
+
+func removesSuccessesFirst(t *testing.T, keeper audit.Keeper) {
+	h := Open(t, keeper, audit.Retention{Size: 128 << 10})
+	others := slices.Concat(Entries(audit.Renewal, 10), Entries(audit.Unchanged, 10), Entries(audit.Forwarded, 10))
+	Append(t, h, others...)
+	flood := Entries(audit.Routine, 1500)
+	Append(t, h, flood...)
+
+	for _, e := range others {
+		if !Has(t, h, e) {
+			t.Fatalf("a flood of successes removed %s", e.Line)
+		}
+	}
+	if Has(t, h, flood[0]) || !Has(t, h, flood[len(flood)-1]) {
+		t.Error("a flood of successes must push out its own oldest events, and keep its latest")
 	}
 }
 

@@ -62,7 +62,7 @@ func auditFiles(ctx context.Context, env cli.Env, f auditFlags) error {
 	return nil
 }
 
-const successesInFiles = "Log files contain successful forwarded requests only with GATEWAY_AUDIT_FORWARDED=all or GATEWAY_AUDIT_STRICT."
+const successesInFiles = "Successful forwarded requests may be missing if GATEWAY_AUDIT_FORWARDED was errors or off."
 
 // filesRead summarizes a search of log files.
 type filesRead struct {

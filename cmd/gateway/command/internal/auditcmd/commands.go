@@ -41,7 +41,6 @@ is set, an --until time without a date means the next occurrence after it, so
 const trafficDetails = `
 Summarizes the last 15 minutes of forwarded requests across all gateways. If
 you pass audit log files (- for stdin), it reads those in full instead.
-Latencies require GATEWAY_AUDIT_FORWARDED=all on the gateways.
 
 Questions:
   Which endpoint is slow?    gateway traffic --sort p95

@@ -54,6 +54,31 @@ func (s *skippedLines) warnings() (all []string) {
 	return all
 }
 
+// droppedEvents adds up the summaries in which gateways report lost events.
+type droppedEvents struct {
+	count int64
+	last  time.Time // time of the latest summary
+}
+
+func (d *droppedEvents) add(e *audit.Entry) {
+	if e.Dropped <= 0 {
+		return
+	}
+
+	d.count += e.Dropped
+	if e.Time.After(d.last) {
+		d.last = e.Time
+	}
+}
+
+func (d *droppedEvents) warnings() []string {
+	if d.count == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("Events are missing. The files say that a gateway dropped %s before %s UTC. For details, search them for dropped_events.",
+		humanize.Quantity(d.count, "event"), d.last.UTC().Format(time.DateTime))}
+}
+
 // overlapWarnings returns a warning if the input contained duplicate events.
 func overlapWarnings(duplicates *logfile.DuplicateCounter) []string {
 	n, isEstimate := duplicates.Count()

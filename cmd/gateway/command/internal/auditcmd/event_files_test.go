@@ -40,6 +40,19 @@ func TestEventFiles_WarnAboutNULBytes(t *testing.T) {
 	s.check(t, "traffic FILE.1", true, s.file+".1 contains NUL bytes, so events may be missing")
 }
 
+func TestEventFiles_WarnAboutDroppedLines(t *testing.T) {
+	s := newTrafficFixture(t)
+	s.writeEditedLog(t, ".1", func(log string) string {
+		return log + `
+			{"summary":"some","dropped_events":20,"time":"2020-01-02T03:04:05Z"}
+			{"summary":"more","dropped_events":4,"time":"2020-01-01T00:00:00Z"}`
+	})
+
+	for _, command := range []string{"audit --status 500 --file FILE.1", "traffic FILE.1"} {
+		s.check(t, command, true, "a gateway dropped 24 events before 2020-01-02 03:04:05 UTC")
+	}
+}
+
 func TestEventFiles_WarnThatDuplicateEventsAreCounted(t *testing.T) {
 	s := newTrafficFixture(t)
 	s.writeEditedLog(t, ".1", replacing(`{"request_id"`, `{"level":"info","request_id"`))

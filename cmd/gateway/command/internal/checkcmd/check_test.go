@@ -44,8 +44,8 @@ func TestCheck_SaysWhichRequestsAreAudited(t *testing.T) {
 	defer api.Close()
 
 	s := clitest.CheckTerminal(t, app, map[string]string{"GATEWAY_UPSTREAM": api.URL})
-	s.Succeeds("check --strict", "that are rejected, fail or are fenced", "set GATEWAY_AUDIT_FORWARDED=all")
-	s.With("GATEWAY_AUDIT_FORWARDED", "all").Succeeds("check", "audited: lock requests and all forwarded requests")
+	s.With("GATEWAY_AUDIT_FORWARDED", "errors").Succeeds("check --strict", "that are rejected, fail or are fenced", "set GATEWAY_AUDIT_FORWARDED=all")
+	s.Succeeds("check", "audited: lock requests and all forwarded requests")
 	s.With("GATEWAY_AUDIT_FORWARDED", "off").Succeeds("check", "no forwarded requests")
 }
 

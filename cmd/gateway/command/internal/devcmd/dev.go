@@ -61,13 +61,6 @@ func dev(ctx context.Context, env cli.Env, args []string) error {
 		settings.RegistryManagers = nil
 	}
 
-	// Audit all forwarded requests by default. Skip this if nothing is forwarded, to avoid a "has no effect" warning
-	// about a setting that the user never set.
-	forwards := settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0
-	if input.Clean(environ["GATEWAY_AUDIT_FORWARDED"]) == "" && forwards {
-		settings.AuditForwarded = configs.AuditAll
-	}
-
 	// On a terminal, reformat the audit log on stdout for readability. Install the formatter on a copy of env, so that
 	// printQuickStart still writes directly to stdout.
 	logging := env
