@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-func TestGuard_AuditsErrors(t *testing.T) {
+func TestGuard_AuditsEveryRequest(t *testing.T) {
 	t.Parallel()
 	h := newHost(t, fiber.Config{})
 	h.app.Get("/tea", h.Guard(), teapot)
@@ -24,8 +24,10 @@ func TestGuard_AuditsErrors(t *testing.T) {
 	h.send(http.StatusOK, "GET /fine", "")
 	h.send(http.StatusTeapot, "GET /tea?sugar=2", "")
 	must(t, h.Close())
-	if h.audit.Count("") != 1 || h.audit.Count(`"operation":"forward","method":"GET","path":"/tea","status":418`) != 1 {
-		t.Errorf("want exactly one audit event, for the 418 at /tea; got:\n%s", h.audit)
+
+	const request = `"operation":"forward","method":"GET",`
+	if h.audit.Count("") != 2 || h.audit.Count(request+`"path":"/fine","status":200`) != 1 || h.audit.Count(request+`"path":"/tea","status":418`) != 1 {
+		t.Errorf("want one audit event each for the 200 at /fine and the 418 at /tea; got:\n%s", h.audit)
 	}
 }
 

@@ -102,5 +102,5 @@ func testMinusPrefixMarksHeaderUntrusted(t testing.TB) {
 
 	s.want("in", "/", "X-Forwarded-For", "203.0.113.1", "X-Forwarded-Proto", "https", "X-Forwarded-Host", "forged.test")
 	s.want("429", "/", "X-Forwarded-For", "203.0.113.2")
-	testkit.Eventually(t, "the audit log has the proxy's address", func() bool { return s.audit.Count(`"client":"127.0.0.1"`) == 1 })
+	testkit.Eventually(t, "the audit log has the proxy's address", func() bool { return s.audit.Count(`"client":"127.0.0.1"`) == 2 })
 }

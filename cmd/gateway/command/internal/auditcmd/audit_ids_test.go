@@ -74,7 +74,7 @@ func fileFlagFor(t *testing.T, events ...audit.Event) string {
 func TestAuditCommand_FindsEventsByAnyKindOfID(t *testing.T) {
 	s := clitest.Terminal{T: t, App: app}
 	for _, command := range []string{auditCommandFor(t, ticketSearch()), "audit" + fileFlagFor(t, ticketEvents()...)} {
-		s.Succeeds(command+"import-7", "/orders", "Found by the client's X-Request-Id", `the trace id "`+ticketTrace, "GATEWAY_AUDIT_FORWARDED=all")
+		s.Succeeds(command+"import-7", "/orders", "Found by the client's X-Request-Id", `the trace id "`+ticketTrace, "GATEWAY_AUDIT_FORWARDED")
 		s.Succeeds(command+"00-"+ticketTrace+"-00f067aa0ba902b7-01", "/orders", "Found by the trace id")
 		s.Succeeds(command+"--csv --id req_81", ",Import-7,req_81,"+ticketTrace)
 		s.Succeeds(command+ticketID, "/victim", "/copycat", "Not all of these events")
