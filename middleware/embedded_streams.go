@@ -79,11 +79,12 @@ func (g *guardedRequest) beginStream() {
 	g.charge()
 	g.audit()
 	g.record.report()
-	host.SetUserValue(g, s)
+	g.closeAfterResponse(s)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	g.first.shared.streams.add(s)
+	g.uncount() // Close ends a stream instead of waiting for it
 	if s.check != nil {
 		s.timer = time.AfterFunc(RecheckInterval, s.recheck)
 	}
@@ -199,9 +200,8 @@ func (h *hostStreams) remove(s *hostStream) {
 	delete(h.open, s)
 }
 
-// EndStreams ends the host's open streams, releases their permits and audits them. Call it before closing the store
-// and the audit log.
-func (e Embedded) EndStreams() {
+// endStreams ends the host's open streams, releases their permits and audits them.
+func (e Embedded) endStreams() {
 	streams := &e.shared.streams
 	streams.mu.Lock()
 	open := slices.Collect(maps.Keys(streams.open))
