@@ -35,6 +35,16 @@ func TestJobs_GatewayRecordsLastSuccess(t *testing.T) {
 	}
 }
 
+func TestJobs_AuditAFailuresReason(t *testing.T) {
+	t.Parallel()
+	c, owner := harness.Start(t, nil).Client(t, uuid.New()), uuid.New()
+	c.Do(harness.Acquire("job", owner, 60).With(fixture.JobHeader, "start")).Want(http.StatusCreated, "")
+
+	report := harness.Release("job", owner).With(fixture.JobHeader, "failed; started="+time.Now().UTC().Format(time.RFC3339))
+	line := c.Do(report.With("X-Volcano-Job-Reason", "exit code 3")).Want(http.StatusNoContent, "").AuditLine(t)
+	line.WantFields(t, harness.Record{"job_result": "failed", "reason": "exit code 3"})
+}
+
 // wantMark checks the mark in the response to an acquire.
 func wantMark(t *testing.T, r harness.Response, text string) {
 	t.Helper()
