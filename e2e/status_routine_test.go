@@ -36,8 +36,8 @@ func TestStatus_DetectsFailingCrossOriginRequests(t *testing.T) {
 		preflight int // status of a preflight during the outage
 		want      string
 	}{
-		"only preflights work": {http.StatusNoContent, "for the only active project, mostly because the API responded with 500"},
-		"preflights fail too":  {http.StatusServiceUnavailable, "anonymous requests to GATEWAY_UPSTREAM are failing"},
+		"only preflights work": {http.StatusNoContent, "the only active project on GATEWAY_UPSTREAM, mostly because the API responded with 500"},
+		"preflights fail too":  {http.StatusServiceUnavailable, "this affects anonymous callers of GATEWAY_UPSTREAM"},
 	} {
 		cases.Run(name, func(t *testing.T) {
 			var isBroken atomic.Bool
