@@ -36,6 +36,8 @@ type Search struct {
 	Policy    *policy.Policy // resolves project names
 	Forwarded string         // GATEWAY_AUDIT_FORWARDED; empty if nothing is forwarded
 	IsStrict  bool           // GATEWAY_AUDIT_STRICT
+
+	PendingFloods func() []*audit.Entry // see [Log.PendingFloods]; may be nil
 }
 
 // ServeHTTP serves a [Search] without a policy.
@@ -85,7 +87,17 @@ func (s Search) parse(r *http.Request) (audit.Query, error) {
 
 // describe sets the headers that say which events are missing from a page, and where the next page starts.
 func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, header http.Header) error {
-	if omitted := s.Omitted(q, page); len(omitted) > 0 {
+	omitted := s.Omitted(q, page)
+	if IsForOneRequest(q) && len(page.Entries) == 0 {
+		flood, err := s.LatestFlood(ctx)
+		if err != nil {
+			return err
+		}
+		if flood != "" {
+			omitted = append(omitted, flood)
+		}
+	}
+	if len(omitted) > 0 {
 		header.Set(headerOmitted, strings.Join(omitted, " "))
 	}
 
