@@ -25,6 +25,7 @@ var consolePagesDir = flag.String("pages", "", "`directory` in which TestConsole
 const (
 	desktopWidth = 1280
 	phoneWidth   = 390
+	narrowWidth  = 320 // WCAG requires pages to fit this width
 	phoneHeight  = 844
 )
 
@@ -112,7 +113,8 @@ func failJob(t *testing.T, c *harness.Client, name string) {
 	c.Do(harness.Release(name, token).With(fixture.JobHeader, failure).With(harness.HolderHeader, "cron-1")).Want(http.StatusNoContent, "")
 }
 
-// TestConsole_IsAccessible runs axe-core on every page, at desktop and phone widths, in light and dark mode.
+// TestConsole_IsAccessible runs axe-core on every page, at desktop and phone widths, in light and dark mode. It also
+// checks that each page fits the narrowest screens.
 func TestConsole_IsAccessible(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
@@ -142,6 +144,8 @@ func TestConsole_IsAccessible(t *testing.T) {
 		{name: "gateways", url: admin + "/status", text: "Last report"},
 		{name: "audit", url: admin + "/requests?project=billing", text: "gateway audit"},
 		{name: "request", url: admin + "/requests/" + requestID, text: "Fencing token"},
+		{name: "slots", url: project + "/locks/build", text: "held slot"},
+		{name: "unknown", url: admin + "/projects/" + uuid.NewString(), text: "Nothing is known"},
 		{name: "problem", url: admin + "/projects/none", text: "No such project"},
 	} {
 		t.Run(page.name, func(t *testing.T) {
@@ -156,6 +160,8 @@ func TestConsole_IsAccessible(t *testing.T) {
 					b.wantAccessible(fmt.Sprintf("%s-%d-%s", page.name, width, colors))
 				}
 			}
+			b.resize(narrowWidth, phoneHeight, "light")
+			b.wantFits(fmt.Sprintf("%s-%d", page.name, narrowWidth))
 		})
 	}
 }
@@ -168,8 +174,13 @@ func (b browser) wantAccessible(view string) {
 	for _, violation := range evaluate[[]string](b, findViolations) {
 		b.t.Errorf("%s: %s", view, violation)
 	}
+	b.wantFits(view)
+}
 
-	if evaluate[bool](b, "document.documentElement.scrollWidth > innerWidth") {
+// wantFits checks that the page doesn't scroll sideways.
+func (b browser) wantFits(view string) {
+	b.t.Helper()
+	if evaluate[bool](b, "document.documentElement.scrollWidth > document.documentElement.clientWidth") {
 		b.t.Errorf("%s is wider than the screen", view)
 	}
 	if *consolePagesDir != "" {
@@ -195,6 +206,7 @@ projects:
   `+billing.String()+`:
     name: billing
     plan: free
+    requests_per_month: 1500
     revoked_keys: [key_intern]
   `+former.String()+`: {name: former-customer, suspended: true}
 routes:
@@ -209,6 +221,7 @@ routes:
 	failJob(t, c, "invoices")
 	failJob(t, c, "reminders")
 	c.Do(harness.Acquire("backup.done", uuid.New(), 3600).With(harness.HolderHeader, "cron-1 pid 4702 backup.sh"))
+	c.Do(harness.AcquireSlot("build", uuid.New(), 2).With(harness.HolderHeader, "builder-1"))
 	held := c.Do(harness.Acquire("nightly-report", uuid.New(), 3600).With(harness.HolderHeader, "cron-1 pid 4711 report.sh"))
 	refused := c.Do(harness.Acquire("nightly-report", uuid.New(), 60).With(harness.HolderHeader, "cron-2"))
 

@@ -48,7 +48,7 @@ func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	page := data.History.find(r.Context(), q)
 	data.History.readCoverage(r.Context())
 	data.Events = c.eventRows(page.Entries)
-	data.Omitted = c.omitted(q, page, data.History.coverageText())
+	data.Omitted = c.omitted(r.Context(), data.History, q, page)
 	data.Coverage = data.History.coverageFor(q, page)
 	data.Command = exportCommand(filters)
 

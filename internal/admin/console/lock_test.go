@@ -48,3 +48,14 @@ func TestLock_ShowsWhyTheQueueIsMissing(t *testing.T) {
 
 	f.want(lockPath(f.project, "report"), http.StatusOK, "cron-1", "Couldn't load the queue:</b> connection reset")
 }
+
+func TestLock_IsNotFreeWhileItsSlotsAreHeld(t *testing.T) {
+	f := newFixture(t)
+	f.acquire("build.slot-1.cache", "other") // has the slots' prefix, but isn't one
+	f.want(lockPath(f.project, "build"), http.StatusOK, "<b>free</b>")
+
+	f.acquire("build.slot-1", "builder-1")
+	f.acquire("build.slot-2", "builder-2")
+	f.wantOrder(lockPath(f.project, "build"), "2 held slots", lockPath(f.project, "build.slot-1"), "builder-1", "builder-2", "!<b>free</b>")
+	f.want(lockPath(f.project, "build.slot-3"), http.StatusOK, "<b>free</b>", "Held slots")
+}

@@ -45,6 +45,8 @@ type locksData struct {
 	Rows, Done []Row // held locks and job completion marks, respectively
 	More       bool  // true if these projects have locks that aren't shown
 	Unread     bool  // true if some project's locks couldn't be read
+
+	IgnoresCase bool // true if some of the locks match Search only if case is ignored
 }
 
 // readLockList reads the locks whose names start with the search text, for one page of projects. It also includes exact
@@ -62,12 +64,21 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	extra := mostRefused(refused, mask.Name(search))
 	if data.Elsewhere {
 		exact, err := c.findEverywhere(ctx, search, stored.ids[:stored.holding])
+		if lower := strings.ToLower(search); len(exact) == 0 && err == nil && lower != search {
+			exact, err = c.findEverywhere(ctx, lower, stored.ids[:stored.holding])
+		}
 		extra = append(extra, exact[:min(len(exact), maxRows)]...)
 		data.More = len(exact) > maxRows
 		data.ListProblem = cmp.Or(data.ListProblem, err)
 	}
 
-	rows, done := splitMarks(c.readLocks(ctx, &data, projects, extra))
+	found := c.readLocks(ctx, &data, projects, extra)
+	if len(found) == 0 && data.Problem == nil && !data.Unread {
+		found = c.readIgnoringCase(ctx, projects, search)
+	}
+	data.IgnoresCase = slices.ContainsFunc(found, func(row Row) bool { return !strings.HasPrefix(mask.Name(row.Key), mask.Name(search)) })
+
+	rows, done := splitMarks(found)
 	c.addDemand(rows, refused)
 
 	// Sort twice. The first sort makes addTTLs start with the most urgent rows, in case it runs out of time. The second

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/admin/status"
+	"github.com/project-locks/gateway/internal/audit/report"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/quota/usage"
 )
@@ -19,7 +20,7 @@ type overviewData struct {
 	locksData
 	Notices  []health.Notice
 	Critical string // title of the first critical notice; may be empty
-	Failures string // one-sentence summary of recent failures; may be empty
+	Failures report.FailureSummary
 
 	Above, Below []health.Notice // the notices shown above and below the failure summary
 
@@ -48,10 +49,10 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 	hours := latest(chartHours, hourOf, time.Now())
 
 	var byHour []usage.Row
-	var report status.Report
+	var current status.Report
 	var all sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
-	all.Go(func() { report = c.Status.Read(ctx) })
-	all.Go(func() { data.Failures = c.Failures.Sentence(ctx) })
+	all.Go(func() { current = c.Status.Read(ctx) })
+	all.Go(func() { data.Failures = c.Failures.Summary(ctx) })
 	all.Go(func() { data.locksData = c.readLockList(ctx, "", 0) })
 	all.Go(func() {
 		byHour = data.Usage.read(ctx, usage.Query{Since: hours[0].Start, By: usage.ByHour, Total: true})
@@ -61,8 +62,8 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 	data.Forwards = c.forwards()
 	data.addTraffic(byHour, hours, c.Start != nil)
 
-	data.addNotices(report.Notices)
-	data.Fleet = Fleet{report.Fleet, c.Alone}
+	data.addNotices(current.Notices)
+	data.Fleet = Fleet{current.Fleet, c.Alone}
 
 	data.MoreRows = data.More || data.Elsewhere || len(data.Rows) > overviewLocks
 	data.Rows = data.Rows[:min(len(data.Rows), overviewLocks)]
@@ -78,7 +79,7 @@ func (data *overviewData) addNotices(notices []health.Notice) {
 	}
 
 	for _, notice := range notices {
-		if notice.Severity == health.Critical || data.Failures == "" {
+		if notice.Severity == health.Critical || data.Failures.Sentence == "" {
 			data.Above = append(data.Above, notice)
 		} else {
 			data.Below = append(data.Below, notice)

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -31,7 +32,7 @@ func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	query := url.Values{"q": {c.withoutKey(text)}}
+	query := url.Values{"q": {cmp.Or(c.idOfKey(r.Context(), text), mask.Name(text))}}
 	http.Redirect(w, r, root(r)+"/?"+query.Encode(), http.StatusSeeOther) //nolint:gosec // a local path with an encoded query
 }
 
@@ -45,7 +46,7 @@ func (c *Console) submitFilters(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	if owner, isKey := c.Registry.Principal([]byte(filters.Get("key"))); isKey {
+	if owner := c.ownerOf(filters.Get("key")); owner.KeyID != "" {
 		filters.Set("key", owner.KeyID)
 	}
 	if _, err := c.auditQuery(filters, nil); err != nil { // check before masking, which would make a key look like an id
@@ -86,5 +87,12 @@ func (c *Console) withoutKey(text string) string {
 // redactSearch removes the secrets from a search. It drops a path's query string first, because a token there would
 // make the path look like a pasted error.
 func redactSearch(text string) string {
-	return requestid.Redact(pathWithQuery.ReplaceAllString(strings.TrimSpace(text), "$1"))
+	text = strings.TrimSpace(text)
+	redacted := requestid.Redact(pathWithQuery.ReplaceAllString(text, "$1"))
+
+	// If nothing is left of a URL because of a secret in its query, its path is still worth searching for.
+	if path := pathInURL(text); path != "" && requestid.IsTextWithoutID(redacted) {
+		return requestid.Redact(path)
+	}
+	return redacted
 }

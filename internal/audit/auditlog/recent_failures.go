@@ -21,11 +21,10 @@ const (
 	failureTime  = time.Second
 )
 
-// RecentFailures returns a sentence summarizing recently failed forwarded requests, or "" if there were only a few. It
-// ignores routes configured with "alarm: false".
-func (s Search) RecentFailures(ctx context.Context) (string, error) {
+// RecentFailures summarizes the forwarded requests that failed recently. It ignores routes with "alarm: false".
+func (s Search) RecentFailures(ctx context.Context) (summary report.FailureSummary, err error) {
 	if s.Forwarded == "" || s.Forwarded == configs.AuditOff {
-		return "", nil
+		return summary, nil
 	}
 
 	withoutAlarm := map[string]bool{}
@@ -40,7 +39,7 @@ func (s Search) RecentFailures(ctx context.Context) (string, error) {
 	q := audit.Query{Classes: []audit.Class{audit.Forwarded}, AnyStatus: report.FailureStatuses, Since: now.Add(-FailureSpan), Until: now}
 	next, err := s.readFailures(ctx, q, failures.Add)
 	if err != nil {
-		return "", err
+		return summary, err
 	}
 	if !next.IsZero() {
 		q.Since = time.Unix(0, next.UnixNano)
@@ -48,10 +47,10 @@ func (s Search) RecentFailures(ctx context.Context) (string, error) {
 
 	coverage, err := s.Archive.Coverage(ctx)
 	if err != nil {
-		return "", err
+		return summary, err
 	}
 	isIncomplete := coverage.Incomplete(q, audit.Page{}) != "" || !coverage.ExpiredFor(q).IsZero()
-	return failures.Sentence(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsSingleGateway: !coverage.Shared}), nil
+	return failures.Summary(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsSingleGateway: !coverage.Shared}), nil
 }
 
 // readFailures calls add with the most recent events that match q. If it hits a limit, it returns the position where it stopped.

@@ -74,7 +74,7 @@ func TestRecentFailures_ReportsTimeRangeActuallySearched(t *testing.T) {
 			h.losses = c.losses
 
 			got, err := Search{Archive: newSharedArchive(t, h, io.Discard), Forwarded: configs.AuditErrors}.RecentFailures(t.Context())
-			if err != nil || !strings.HasPrefix(got, "In the last "+c.want) {
+			if err != nil || !strings.HasPrefix(got.Sentence, "In the last "+c.want) {
 				t.Errorf("%s: got %q and the error %v, want %q", name, got, err, c.want)
 			}
 		})
@@ -97,7 +97,7 @@ func TestRecentFailures_RespectsPolicyAndAuditSetting(t *testing.T) {
 			configs.AuditOff:    "",
 			"":                  "",
 		} {
-			if got, err := (Search{Archive: archive, Policy: routes, Forwarded: setting}).RecentFailures(t.Context()); err != nil || got != want {
+			if got, err := (Search{Archive: archive, Policy: routes, Forwarded: setting}).RecentFailures(t.Context()); err != nil || got.Sentence != want {
 				t.Errorf("with the setting %q: got %q and the error %v, want %q", setting, got, err, want)
 			}
 		}

@@ -124,7 +124,7 @@ func TestWatcher_JobFailsIfItsWorkerDies(t *testing.T) {
 			g.wantMetric(Failed, 1)
 			g.wantLogged("a job has failed", 1)
 		}
-		want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(expiry), Reason: reasonNoResult}
+		want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(expiry), Reason: ReasonNoResult}
 		if got := other.list()[0].LastFailure; got == nil || *got != want {
 			t.Errorf("the last failure is %+v, want %+v", got, want)
 		}
@@ -133,7 +133,7 @@ func TestWatcher_JobFailsIfItsWorkerDies(t *testing.T) {
 		w.work(time.Minute)
 		w.locks.free("report")
 		w.Note(w.result(""))
-		w.wantJob(OK, reasonNoResult)
+		w.wantJob(OK, ReasonNoResult)
 	})
 
 	withWorker(t, "together with its gateway", func(t *testing.T, w *worker) {
@@ -149,7 +149,7 @@ func TestWatcher_JobFailsIfItsWorkerDies(t *testing.T) {
 		w.work(10 * time.Second)
 		w.Note(failure("report"))
 		time.Sleep(untilFailed)
-		w.wantJob(Failed, reasonNoResult)
+		w.wantJob(Failed, ReasonNoResult)
 	})
 }
 
@@ -171,7 +171,7 @@ func TestWatcher_TakeoverMarksThePreviousRunAsFailed(t *testing.T) {
 		withWorker(t, name, func(t *testing.T, w *worker) {
 			for death := range 21 {
 				w.work(c.works)
-				want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(time.Now().Add(workerTTL)), Reason: reasonNoResult}
+				want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(time.Now().Add(workerTTL)), Reason: ReasonNoResult}
 				time.Sleep(untilFree)
 				w.gateway = c.next(w)
 				w.begin()
@@ -192,7 +192,7 @@ func TestWatcher_TakeoverMarksThePreviousRunAsFailed(t *testing.T) {
 		time.Sleep(10 * time.Minute)
 
 		w.wantLogged("a job has failed", 0)
-		w.wantJob(OK, reasonNoResult)
+		w.wantJob(OK, ReasonNoResult)
 	})
 }
 
@@ -281,7 +281,7 @@ func TestWatcher_LateResultReplacesAPresumedFailure(t *testing.T) {
 			w.work(time.Minute)
 			result := w.result(c.reason)
 			time.Sleep(untilFailed)
-			w.wantJob(Failed, reasonNoResult)
+			w.wantJob(Failed, ReasonNoResult)
 
 			w.Note(result)
 			w.wantJob(c.want, c.reason)

@@ -2,8 +2,8 @@ package jobs
 
 import "time"
 
-// reasonNoResult is the failure reason that a gateway records when the worker has most likely died.
-const reasonNoResult = "no result was reported"
+// ReasonNoResult is the failure reason that a gateway records when the worker has most likely died.
+const ReasonNoResult = "no result was reported"
 
 // runStart describes the latest run known to have started. Its times are on the store's clock.
 type runStart struct {
@@ -39,11 +39,11 @@ func (s runStart) wasTakenOverBy(next runStart) bool {
 
 // asFailure converts s to a Run that failed when its lease expired.
 func (s runStart) asFailure() *Run {
-	return &Run{Worker: s.Worker, StartedAt: s.StartedAt, EndedAt: s.ExpiresAt, Reason: reasonNoResult}
+	return &Run{Worker: s.Worker, StartedAt: s.StartedAt, EndedAt: s.ExpiresAt, Reason: ReasonNoResult}
 }
 
 // isPresumed reports whether the failure was inferred from a missing result. It returns false if r is nil.
-func (r *Run) isPresumed() bool { return r != nil && r.Reason == reasonNoResult }
+func (r *Run) isPresumed() bool { return r != nil && r.Reason == ReasonNoResult }
 
 // laterFailure returns the later of two failures. There is one exception: a failure that the worker reported always
 // replaces one that was only presumed for the same run.

@@ -3,7 +3,10 @@
 
 const pause = document.getElementById('pause')
 const stale = document.getElementById('stale')
+const pauseNotice = document.getElementById('paused')
 let paused = false
+let title = document.title
+let shownTitle = title // the title that came with the content on display
 let refreshedAt = performance.now()
 
 // The overview shows critical notices in the browser tab's title. To keep that title current, the page refreshes even
@@ -12,10 +15,29 @@ const isOverview = document.getElementById('live-overview') !== null
 const hiddenIntervalMs = 30_000
 const isDue = () => !document.hidden || (isOverview && performance.now() - refreshedAt >= hiddenIntervalMs)
 
-// Don't refresh while a dialog is open or text is selected. Closing a dialog returns focus to the button that opened
-// it, so that button must not be replaced.
-const isBusy = () => paused || document.querySelector(':popover-open') || isTextSelected(getSelection())
-const isTextSelected = selection => !selection.isCollapsed && selection.anchorNode.parentElement?.closest('[data-live]')
+/**
+ * Returns why the page's content must not be replaced, or '' if it may be. Closing a dialog returns focus to the button
+ * that opened it, so that button has to stay.
+ * @returns {string}
+ */
+function pauseReason() {
+  const selection = getSelection()
+  if (paused) return 'until you select Resume'
+  if (document.querySelector(':popover-open')) return 'while the dialog is open'
+  if (!selection.isCollapsed && selection.anchorNode.parentElement?.closest('[data-live]')) return 'while text is selected'
+  return ''
+}
+
+// A browser drops a click if its target is replaced between the press and the release.
+const isPressed = () => document.querySelector('[data-live] :active') !== null
+
+function showPause() {
+  const reason = pauseReason()
+  const text = reason && `Updates are paused ${reason}, so this page may be out of date.`
+  if (pauseNotice.textContent !== text) pauseNotice.textContent = text // a screen reader announces every change
+  pauseNotice.hidden = !reason
+  document.title = (paused ? 'Paused – ' : '') + title
+}
 
 /**
  * Replaces the contents of `part` with those of `fresh`, then restores focus to the equivalent link or button.
@@ -43,8 +65,28 @@ function lookalikes(part, element) {
   return withSameTag.filter(other => other.getAttribute('href') === element.getAttribute('href'))
 }
 
+/**
+ * Shows a newer version of the page. The overview's title is updated even if the content can't be.
+ * @param {Document} page
+ */
+function update(page) {
+  if (isOverview) title = page.title
+
+  const hasCriticalChange = title !== shownTitle // matters more than the selection
+  if (hasCriticalChange || !(pauseReason() || isPressed())) {
+    for (const part of document.querySelectorAll('[data-live]')) {
+      const fresh = page.getElementById(part.id)
+      if (fresh) replace(part, fresh)
+    }
+    stale.textContent = page.getElementById('stale').textContent
+    shownTitle = title
+  }
+  showPause()
+}
+
 async function refresh() {
-  if (isBusy() || !isDue()) return
+  showPause()
+  if (paused || !isDue()) return
   refreshedAt = performance.now()
 
   try {
@@ -54,13 +96,7 @@ async function refresh() {
     const page = new DOMParser().parseFromString(await response.text(), 'text/html')
     const notice = page.getElementById('stale') // null if we got a rejection, a proxy error or a login page
     stale.hidden = notice !== null
-    if (!notice || isBusy()) return
-    for (const part of document.querySelectorAll('[data-live]')) {
-      const fresh = page.getElementById(part.id)
-      if (fresh) replace(part, fresh)
-    }
-    stale.textContent = notice.textContent
-    if (isOverview) document.title = page.title
+    if (notice && !paused) update(page)
   } catch {
     stale.hidden = false
   }
@@ -76,9 +112,18 @@ if (document.querySelector('[data-live]')) {
   pause.addEventListener('click', () => {
     paused = !paused
     pause.textContent = paused ? 'Resume' : 'Pause'
+    showPause()
   })
   setTimeout(keepFresh, 2000)
 }
+
+// Submit the form that frees a lease only once. The listener is on the document because a refresh replaces the form.
+document.addEventListener('submit', ({ target }) => {
+  if (target.closest('#free')) target.querySelector('.danger').disabled = true
+})
+
+// After a refusal, a reload should show the lock instead of submitting the form again.
+if (document.getElementById('not-freed')) history.replaceState(null, '', document.body.dataset.url)
 
 // POST keeps the secrets in a pasted error out of the URL. Ids, names and paths use GET, in case a proxy blocks POST.
 const uuidLength = 36
