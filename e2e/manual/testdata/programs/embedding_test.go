@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"testing"
 
-	"github.com/caarlos0/env/v10"
 	"github.com/gofiber/fiber/v2"
 	"github.com/gofiber/fiber/v2/middleware/adaptor"
 	"github.com/gofiber/fiber/v2/middleware/cache"
@@ -22,13 +22,13 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	locks "github.com/project-locks/gateway/clients/go"
-	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/gatewaytest"
 	"github.com/project-locks/gateway/stores"
 )
 
 func openFromEnvironment(opened **gateway.Gateway) error {
-	// fragment: embedding.md configs.Load
+	// fragment: embedding.md stores.FromSettings
 
 	*opened = g
 	return err
@@ -48,7 +48,19 @@ func requireOperator(c *fiber.Ctx) error {
 	return c.Next()
 }
 
-func addRoutes(app *fiber.App, g *gateway.Gateway, db database) {
+func hello(c *fiber.Ctx) error { return c.SendString("Hello") }
+
+func addReport(app *fiber.App, g *gateway.Gateway, db database) {
+	// fragment: embedding.md db.Save
+}
+
+func newApp(g *gateway.Gateway) *fiber.App {
+	app := fiber.New()
+	addReport(app, g, database{})
+	return app
+}
+
+func addRoutes(app *fiber.App, g *gateway.Gateway, _ database) {
 	// fragment: embedding.md idempotency.New
 
 	api.Get("/orders", func(c *fiber.Ctx) error { return c.SendString("an order") })
@@ -58,7 +70,7 @@ func addRoutes(app *fiber.App, g *gateway.Gateway, db database) {
 	// fragment: embedding.md g.Admin()
 }
 
-// embeddingApp is a running app with all of the page's routes.
+// embeddingApp is a running app with some of the page's routes.
 type embeddingApp struct {
 	t       *testing.T
 	url     string
@@ -67,7 +79,15 @@ type embeddingApp struct {
 	db      database
 }
 
-func startApp(t *testing.T) embeddingApp {
+// writePolicy puts the page's routes in policy.yaml, in a new working directory.
+func writePolicy(t *testing.T) {
+	t.Chdir(t.TempDir())
+	must(t, os.WriteFile("policy.yaml", []byte("routes: {/health: {auth: off}, /report: {lock: report}, /console: {auth: off}}"), 0o600))
+}
+
+func startApp(t *testing.T, add func(*fiber.App, *gateway.Gateway, database)) embeddingApp {
+	writePolicy(t)
+	t.Setenv("GATEWAY_POLICY_FILE", "policy.yaml")
 	a := embeddingApp{t: t, secret: rand.Text() + rand.Text(), project: uuid.New(), db: database{saved: make(chan int64, 1)}}
 	t.Setenv("GATEWAY_JWT_SECRET", a.secret)
 	t.Setenv("GATEWAY_STORE", "bolt://"+filepath.Join(t.TempDir(), "locks.db"))
@@ -78,7 +98,7 @@ func startApp(t *testing.T) embeddingApp {
 	t.Cleanup(func() { must(t, g.Close()) })
 
 	app := fiber.New(fiber.Config{DisableStartupMessage: true})
-	addRoutes(app, g, a.db)
+	add(app, g, a.db)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	go app.Listener(listener)
@@ -111,25 +131,38 @@ func (a embeddingApp) wantStatus(want int, method, path string, header http.Head
 
 func bearer(key string) http.Header { return http.Header{"Authorization": {"Bearer " + key}} }
 
-func TestEmbedding_GuardRequiresACredential(t *testing.T) {
-	a := startApp(t)
+func TestEmbedding_RoutesRequireACredential(t *testing.T) {
+	a := startApp(t, addRoutes)
 	a.wantStatus(http.StatusOK, http.MethodGet, "/api/orders", bearer(a.key("reports")))
 	a.wantStatus(http.StatusUnauthorized, http.MethodGet, "/api/orders", nil)
 }
 
-func TestEmbedding_OwnRouteRequiresThePermissionAndTheLock(t *testing.T) {
-	a := startApp(t)
-	lockKey := a.key("locks.manage")
-	a.wantStatus(http.StatusForbidden, http.MethodPost, "/report", bearer(a.key("reports")))
+func TestEmbedding_GuardRequiresThePermission(t *testing.T) {
+	a := startApp(t, addRoutes)
+	a.wantStatus(http.StatusOK, http.MethodGet, "/admin/hello", bearer(a.key("admin")))
+	a.wantStatus(http.StatusForbidden, http.MethodGet, "/admin/hello", bearer(a.key("reports")))
+}
 
-	must(t, locks.New(a.url, lockKey).WithLock(t.Context(), "report", func(_ context.Context, lease *locks.Lease) error {
-		fenced := func(key string) http.Header {
-			header := bearer(key)
-			header.Set("X-Volcano-Fence", fmt.Sprint("report=", lease.FencingToken))
-			return header
-		}
-		a.wantStatus(http.StatusForbidden, http.MethodPost, "/report", fenced(lockKey))
-		a.wantStatus(http.StatusOK, http.MethodPost, "/report", fenced(a.key("locks.manage", "reports")))
+func TestEmbedding_AppIsTestedWithoutAListener(t *testing.T) {
+	writePolicy(t)
+
+	// fragment: embedding.md gatewaytest.New
+
+	must(t, err)
+	if response.StatusCode != http.StatusForbidden {
+		t.Errorf("POST /report with an anon key: got status %d, want 403", response.StatusCode)
+	}
+}
+
+func TestEmbedding_ReportRequiresTheLock(t *testing.T) {
+	a := startApp(t, addReport)
+	key := a.key("locks.manage")
+	a.wantStatus(http.StatusPreconditionRequired, http.MethodPost, "/report", bearer(key))
+
+	must(t, locks.New(a.url, key).WithLock(t.Context(), "report", func(_ context.Context, lease *locks.Lease) error {
+		fenced := bearer(key)
+		fenced.Set("X-Volcano-Fence", fmt.Sprint("report=", lease.FencingToken))
+		a.wantStatus(http.StatusOK, http.MethodPost, "/report", fenced)
 
 		if got := <-a.db.saved; got != lease.FencingToken {
 			t.Errorf("saving the report: got fencing token %d, want %d", got, lease.FencingToken)
@@ -139,7 +172,7 @@ func TestEmbedding_OwnRouteRequiresThePermissionAndTheLock(t *testing.T) {
 }
 
 func TestEmbedding_ConsoleIsBehindTheAppsLogin(t *testing.T) {
-	a := startApp(t)
+	a := startApp(t, addRoutes)
 	a.wantStatus(http.StatusOK, http.MethodGet, "/console/", http.Header{"X-Operator": {"ada"}})
 	a.wantStatus(http.StatusForbidden, http.MethodGet, "/console/", nil)
 }
