@@ -52,7 +52,7 @@ func nameOrWord(name, cookie []byte) string {
 // placeholderNames returns the names that need a placeholder, given the header lines that the client sent.
 func placeholderNames(sent []byte) map[string]bool {
 	needed := map[string]bool{}
-	firstNames := map[string]string{} // by spellingKey; empty for a bare word
+	firstNames := map[string]string{} // first name seen for each spellingKey, or "" if it was a bare word
 	for name, cookie := range cookiesIn(sent) {
 		word := nameOrWord(name, cookie)
 		if asRead := nameAsRead(word); asRead != word {
