@@ -72,7 +72,8 @@ spec:
             periodSeconds: 2
             failureThreshold: 1
           resources:
-            requests: {cpu: 100m, memory: 128Mi}
+            # The memory request covers the audit events that queue up while the history can't be written.
+            requests: {cpu: 100m, memory: 256Mi}
             # Enough for the maximum number of connections when serving only locks, without TLS.
             # See "Sizing" in docs/deploying.md.
             limits: {memory: 1Gi}
