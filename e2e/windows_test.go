@@ -193,11 +193,14 @@ func checkRandomRatePlans(t *testing.T, count int, shared harness.Settings) {
 func TestWindows_DocumentedExamplesEnforceTheirLimits(t *testing.T) {
 	t.Parallel()
 	post := func(path string) harness.Request { return harness.Request{Method: http.MethodPost, Path: path} }
-	const quarter = 15 * time.Minute
+	const (
+		quarter = 15 * time.Minute
+		strava  = `"requests-15m";q=200;w=900, "day";q=2000;w=86400`
+	)
 
 	type step struct {
 		harness.Request
-		listed string // expected substring of RateLimit-Policy
+		listed string // expected RateLimit-Policy
 	}
 	for api, c := range map[string]struct {
 		rules []rateRule
@@ -209,7 +212,7 @@ func TestWindows_DocumentedExamplesEnforceTheirLimits(t *testing.T) {
 		},
 		"Strava": {
 			[]rateRule{{limit: 200, period: quarter}},
-			[]step{{harness.Get("/athlete"), `"requests-15m";q=200;w=900`}, {post("/uploads"), `"day";q=2000;w=86400`}},
+			[]step{{harness.Get("/athlete"), strava}, {post("/uploads"), strava}},
 		},
 		"Stripe": {
 			[]rateRule{{limit: 100, period: time.Second, paths: []string{"/v1/charges"}}, {limit: 100, period: time.Second, paths: []string{"/v1/balance"}}},
@@ -228,8 +231,8 @@ func TestWindows_DocumentedExamplesEnforceTheirLimits(t *testing.T) {
 			for range 150 {
 				seen = append(seen, rateObservation{Response: customer.Do(step.Request)})
 			}
-			if got := seen[first].Header.Get("RateLimit-Policy"); !strings.Contains(got, step.listed) {
-				t.Errorf("%s: %s has the RateLimit-Policy %s, want %s in it", api, step.Path, got, step.listed)
+			if got := seen[first].Header.Get("RateLimit-Policy"); got != step.listed {
+				t.Errorf("%s: %s has the RateLimit-Policy %s, want %s", api, step.Path, got, step.listed)
 			}
 		}
 

@@ -1,4 +1,4 @@
-# Stripe's main limits, which count reads and writes separately. Any route you add needs a group or its own limit.
+# Stripe's main limits, which count reads and writes separately. A route that you add must list its limit_groups.
 routes:
   /:      {auth: required, limit_groups: writes, api_ignores_method_field: true}
   GET /*: {auth: required, limit_groups: reads}
