@@ -23,6 +23,14 @@ func TestIsReference(t *testing.T) {
 		"@Microsoft.KeyVault(VaultName=gateway;SecretName=jwt)": true,
 		"/keys/gateway/production/jwtsecret":                    true,
 		"/Volumes/External/project/material.txt":                true,
+		"$HOME/.config/gateway/jwt-secret.txt":                  true,
+		"${CREDENTIALS_DIRECTORY}/jwt-secret":                   true,
+		`%PROGRAMDATA%\Gateway\jwt-secret.txt`:                  true,
+		`$env:APPDATA\Gateway\jwt-secret.txt`:                   true,
+		"%d/gateway-production-jwt-secret":                      true,
+		"gateway-data/production-jwt-secret":                    true,
+		".secrets/gateway-production-hs256":                     true,
+		"/etc/gateway/c0a78246b8eaf94f07064d8835ae5a65":         true,
 
 		"/etc/Zm9yIHRlc3RzIG9ubHkgMDEyMzQ1Njc4OQ": false,
 		"/x7k2m9q4w8e1r5t/Y3U6I0O2P4A8S1D":        false,
@@ -31,6 +39,9 @@ func TestIsReference(t *testing.T) {
 		"/x7k2m9q4w8e1r5t.y3u6i0o2p4a8s1d":        false,
 		"qz://x7K2m9Q4w8E1r5TY3u6I0o2P4a8":        false,
 		"correct-horse-battery-staple-2026":       false,
+
+		"gateway/jwt-c0a78246b8eaf94f07064d8835ae5a65":   false,
+		"my-app/secret/C0A78246B8EAF94F07064D8835AE5A65": false,
 	} {
 		if got := IsReference(text); got != want {
 			t.Errorf("IsReference(%q) = %t, want %t", text, got, want)
@@ -51,6 +62,7 @@ func TestIsVariable(t *testing.T) {
 		"$(head -c 48 /dev/urandom | base64)":   true,
 		"$(pass show production/api/material)":  true,
 		"`cat /var/lib/production/api/jwt.txt`": true,
+		"<%= ENV['PRODUCTION_JWT_SECRET'] %>":   true,
 
 		"$(x7k2m9q4-w8e1r5t_y3u6i0o2p4a8s)": false,
 		"${x7K2m9Q4w8E1r5TY3u6I0o2P4a8S1d}": false,

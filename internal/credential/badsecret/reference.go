@@ -10,7 +10,10 @@ import (
 // 125,000 of Django's has the form $(…). So a reference must also contain words that a person wrote.
 
 const (
-	pathStart = `(@?(~|\.\.?)?/|[A-Za-z]:[\\/]+|[a-z]{3,}/)`
+	variableDirectory = `(\$(env:)?\w+|\$\{\w+\}|%\w+%|%[a-zA-Z])` // the last form is a systemd specifier
+	relativeDirectory = `\.?[a-z]{3,}([-_][a-z]+)*`
+
+	pathStart = `(@?(~|\.\.?)?/|([A-Za-z]:|` + variableDirectory + `)[\\/]+|` + relativeDirectory + `/)`
 	word      = `([a-z\d]+|[A-Z\d]+|([A-Z]?[a-z]{3,})+\d*)` // excludes random text, which switches case more often than words do
 )
 
@@ -24,12 +27,14 @@ var (
 	path           = regexp.MustCompile(`^` + pathStart + `[./]*` + word + `([-_. /\\]+` + word + `)+$`)
 	usualDirectory = regexp.MustCompile(`^/(run|etc|var|opt|mnt|srv|usr|tmp|app|data|home|root|Users)/|^(secrets?|projects)/`)
 	passphrase     = regexp.MustCompile(`^[a-z]+(/[A-Za-z\d]+)+$`) // words with slashes between them
+	labeledHex     = regexp.MustCompile(`(?i)[\da-f]{32}$`)        // a random secret after a label, like gateway/jwt-
 
 	anyURL   = regexp.MustCompile(`^[a-z][a-z\d+-]+://[\w ./-]+([:@?#][\w./:@?#&=%-]+)?$`)
 	knownURL = regexp.MustCompile(`^https?://|"jwks?_ur[il]\\?"`)
 	vault    = regexp.MustCompile(`^((/var)?/run/secrets/|arn:aws|vault:|(file|ssm):/[\w./-]+$|(secret|keyvault)ref:|@Microsoft\.KeyVault\(|<path:)`)
 
-	bareVariable = regexp.MustCompile(`^(\$(env:)?\w+|%\w+%)$`) // input.IsUnexpanded knows only names in capital letters
+	// otherVariable matches the forms that input.IsUnexpanded doesn't know: names with small letters or digits, and ERB tags.
+	otherVariable = regexp.MustCompile(`^(\$(env:)?\w+|%\w+%|<%=.*%>)$`)
 )
 
 // IsReference reports whether text is a secret's location rather than the secret itself: a path, a URL or an
@@ -39,7 +44,8 @@ func IsReference(text string) bool {
 	case knownURL.MatchString(text) || vault.MatchString(text):
 		return true
 	case path.MatchString(text):
-		return usualDirectory.MatchString(text) || (usualWord.MatchString(text) && !passphrase.MatchString(text))
+		mayBeRandom := passphrase.MatchString(text) || labeledHex.MatchString(text)
+		return usualDirectory.MatchString(text) || (usualWord.MatchString(text) && !mayBeRandom)
 	}
 	return anyURL.MatchString(text) && usualWord.MatchString(text)
 }
@@ -49,5 +55,5 @@ func IsVariable(text string) bool {
 	if input.IsUnexpanded(text) {
 		return usualWord.MatchString(text) || threeWords.MatchString(text)
 	}
-	return bareVariable.MatchString(text) && usualWord.MatchString(text)
+	return otherVariable.MatchString(text) && usualWord.MatchString(text)
 }
