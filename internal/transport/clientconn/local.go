@@ -17,5 +17,8 @@ func IsLocal(c *fasthttp.RequestCtx) bool {
 	if !peer.IsLoopback() && !isUnixSocket && peer != addressOf(c.LocalAddr()) {
 		return false
 	}
+	if string(c.Request.Header.Protocol()) == "HTTP/1.0" { // by default, nginx adds no header but uses this version
+		return false
+	}
 	return !slices.ContainsFunc(proxyHeaders, func(name string) bool { return len(c.Request.Header.Peek(name)) > 0 })
 }
