@@ -3,6 +3,7 @@ package redisstore
 import (
 	"context"
 	_ "embed"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -43,13 +44,20 @@ const (
 
 func (s replicaState) waits() bool { return s == confirming || s == silent }
 
-// avoidSlotFor is how long a primary's record moves to its second hash slot after Redis redirected the first.
-const avoidSlotFor = time.Minute
+const (
+	// avoidSlotFor is how long a primary's record moves to its second hash slot after Redis redirected the first.
+	avoidSlotFor = time.Minute
+
+	// watchedFor is how long after a check the gateway counts as watching the primary. It spans two probes, and is below
+	// UNWATCHED in replicas.lua.
+	watchedFor = 25 * time.Second
+)
 
 // replication is what the gateway knows about one primary's replicas. It's updated by a replicaCheck, which travels
 // with lock operations, so it costs no round trip. The probes keep it current while there are no lock requests.
 type replication struct {
 	latest      atomic.Value  // the replicaState from the last successful check
+	id          atomic.Value  // the replication ID from that check, as a string
 	checked     wait.LastTime // when a check last succeeded
 	redirected  wait.LastTime // when Redis last redirected a check to another node
 	forbidsWait atomic.Bool   // Redis refused the last WAIT command
@@ -68,6 +76,15 @@ func (s *Store) replicationAt(addr string) *replication {
 func (r *replication) state() replicaState {
 	state, _ := r.latest.Load().(replicaState)
 	return state
+}
+
+// watchedID returns the replication ID of the server that the gateway has been watching, or "" if there is none.
+func (r *replication) watchedID() string {
+	if !r.checked.IsWithin(watchedFor) {
+		return ""
+	}
+	id, _ := r.id.Load().(string)
+	return id
 }
 
 // isCheckDue reports whether the next pipeline should carry a check. In the silent state every one does, so that its
@@ -92,9 +109,11 @@ type replicaCheck struct {
 
 // newReplicaCheck returns a check for the primary at addr, or nil if that node owns no hash slot.
 func (s *Store) newReplicaCheck(ctx context.Context, addr string) *replicaCheck {
+	known := s.replicationAt(addr)
+
 	// In a cluster, the record is in the primary's first hash slot, unless that slot is migrating.
 	var key string
-	skipsFirst := s.replicationAt(addr).redirected.IsWithin(avoidSlotFor)
+	skipsFirst := known.redirected.IsWithin(avoidSlotFor)
 	for project := range s.probesAt(ctx, addr) {
 		isFirst := key == ""
 		key = replicasKey(project)
@@ -107,7 +126,7 @@ func (s *Store) newReplicaCheck(ctx context.Context, addr string) *replicaCheck 
 	}
 
 	// Send the source, because a reply of NOSCRIPT would leave the state unknown.
-	return &replicaCheck{redis.NewCmd(ctx, "eval", replicasScript, 1, key), key}
+	return &replicaCheck{redis.NewCmd(ctx, "eval", replicasScript, 1, key, known.watchedID()), key}
 }
 
 // state returns the check's result, or "" if it failed or c is nil.
@@ -115,8 +134,15 @@ func (c *replicaCheck) state() replicaState {
 	if c == nil {
 		return ""
 	}
-	state, _ := c.Text()
-	return replicaState(state)
+	state, _ := c.result()
+	return state
+}
+
+// result returns the state and the primary's replication ID. Both are empty if the check failed.
+func (c *replicaCheck) result() (state replicaState, id string) {
+	reply, _ := c.Text()
+	name, id, _ := strings.Cut(reply, " ")
+	return replicaState(name), id
 }
 
 // update stores what a pipeline revealed. A failed check leaves the state as it was.
@@ -130,8 +156,9 @@ func (r *replication) update(c *confirmation) {
 		return
 	}
 
-	if state := c.replicas.state(); state != "" {
+	if state, id := c.replicas.result(); state != "" {
 		r.latest.Store(state)
+		r.id.Store(id)
 		r.checked.Note()
 	}
 	if redis.HasErrorPrefix(c.replicas.Err(), "ASK") {

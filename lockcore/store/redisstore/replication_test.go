@@ -19,9 +19,10 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// replicasWithInfo is replicas.lua with the reply to INFO in ARGV[1] and the time in ARGV[2].
-var replicasWithInfo = `local function clock() return ARGV[2] end
-local redis = {call = redis.call, error_reply = redis.error_reply, pcall = function() return ARGV[1] end}
+// replicasWithInfo is replicas.lua with the reply to INFO in ARGV[2] and the time in ARGV[3].
+var replicasWithInfo = `local function clock() return ARGV[3] end
+local function with_info(command, ...) return command == 'INFO' and ARGV[2] or redis.pcall(command, ...) end
+local redis = {call = redis.call, error_reply = redis.error_reply, pcall = with_info}
 ` + replicasSource
 
 func TestReplicas_Rule(t *testing.T) {
@@ -34,6 +35,7 @@ func TestReplicas_Rule(t *testing.T) {
 		replicas   []string
 		after      int    // seconds since the previous step
 		id         string // the replication ID, if it has changed
+		watchedID  string // the replication ID from the gateway's previous check, if that was recent
 		hasBacklog string // "0" if the backlog is inactive
 		want       replicaState
 	}
@@ -56,6 +58,9 @@ func TestReplicas_Rule(t *testing.T) {
 		},
 		"the silence is noticed late":       {two, partitioned},
 		"they vanish while nobody looks":    {two, {after: 70, want: silent}},
+		"they close while a gateway looks":  {two, {after: 70, watchedID: "a", want: noReplica}},
+		"it looked at another server":       {two, {after: 70, watchedID: "b", want: silent}},
+		"watching doesn't end a silence":    {two, partitioned, {after: 70, watchedID: "a", want: silent}},
 		"watching keeps the record fresh":   {two, {replicas: two.replicas, after: 70, want: confirming}, sees(noReplica)},
 		"one returns":                       {two, partitioned, sees(silent, loading), sees(oneReplica, lag(0)), sees(noReplica)},
 		"both return":                       {two, partitioned, two},
@@ -74,8 +79,8 @@ func TestReplicas_Rule(t *testing.T) {
 				}
 				info += fmt.Sprintf("master_replid:%s\r\nrepl_backlog_active:%s\r\n", cmp.Or(s.id, "a"), cmp.Or(s.hasBacklog, "1"))
 
-				got, err := client.Eval(t.Context(), replicasWithInfo, []string{name}, info, now).Text()
-				if replicaState(got) != s.want {
+				check := replicaCheck{Cmd: client.Eval(t.Context(), replicasWithInfo, []string{name}, s.watchedID, info, now)}
+				if got, err := check.state(), check.Err(); got != s.want {
 					t.Fatalf("step %d, with the replicas %q: got the state %q and error %v, want %q", i+1, s.replicas, got, err, s.want)
 				}
 			}
@@ -147,6 +152,53 @@ func TestDefaultConfirmation_GoesOnAsReplicasAreLost(t *testing.T) {
 
 	second.Signal(t, syscall.SIGSTOP)
 	holder.gets(t, s, lockcore.Renew, lockcore.Extended)
+}
+
+// A record outlives its replicas if Redis refuses to delete it, or if resharding moves the check to another hash slot.
+func TestDefaultConfirmation_IgnoresARecordThatItSawBecomeOutdated(t *testing.T) {
+	t.Parallel()
+	primary := redistest.Start(t)
+	replicas := []*redistest.Server{startReplica(t, primary), startReplica(t, primary)}
+	s := openAt(t, Config{URL: primary.URL()}, timeout, io.Discard)
+	untilState(t, s, confirming)
+	holder := newWorker(uuid.New()).acquires(t, s)
+
+	do(t, primary, "config set min-replicas-to-write 1")
+	for _, replica := range replicas {
+		replica.Kill()
+	}
+	testkit.Eventually(t, "the gateway sees the replicas leave while Redis refuses writes", func() bool {
+		renewal := holder.call(lockcore.Renew)
+		_, err := s.Decide(t.Context(), renewal.Charge, renewal.Command)
+		return err != nil && s.replicationAt("").state() == noReplica
+	})
+
+	client, key := primary.Client(t), replicasKey(uuid.Nil)
+	id := client.InfoMap(t.Context(), "replication").Item("Replication", "master_replid")
+	do(t, primary, "config set min-replicas-to-write 0")
+	must(t, client.Set(t.Context(), key, fmt.Sprint("confirming ", id, " ", time.Now().Add(-time.Minute).Unix()), 0).Err())
+	testkit.Eventually(t, "the outdated record is deleted", func() bool {
+		holder.gets(t, s, lockcore.Renew, lockcore.Extended)
+		time.Sleep(50 * time.Millisecond)
+		return client.Exists(t.Context(), key).Val() == 0
+	})
+}
+
+func TestDefaultConfirmation_SaysThatReplicasMayBeSlow(t *testing.T) {
+	t.Parallel()
+	primary := redistest.Start(t)
+	replicas := []*redistest.Server{startReplica(t, primary), startReplica(t, primary)}
+	s := openAt(t, Config{URL: primary.URL()}, timeout, io.Discard)
+	untilState(t, s, confirming)
+
+	for _, replica := range replicas {
+		do(t, replica, "client pause 60000 write") // it keeps reporting to its primary, but applies nothing
+	}
+	err := ping(s)
+	if !errors.Is(err, errUnconfirmed) {
+		t.Fatalf("probe with slow replicas: got error %v, want %q", err, errUnconfirmed)
+	}
+	wantText(t, health.StoreUnavailable.Of(err)[0].Advice, "raise GATEWAY_STORE_TIMEOUT")
 }
 
 func TestDefaultConfirmation_GoesOnIfWaitIsForbidden(t *testing.T) {

@@ -2,7 +2,8 @@
 --
 -- KEYS  1 the primary's record: string '<state> <replication id> <time in seconds>'. It exists only in the states
 --         'confirming' and 'silent'.
--- Returns the state: 'none', 'one', 'confirming' or 'silent'.
+-- ARGV  1 the replication ID from this gateway's previous check, or '' unless that check was recent
+-- Returns '<state> <replication id>'. The state is 'none', 'one', 'confirming' or 'silent'.
 
 -- All in seconds. A replica reports to its primary once per second, and its lag is the age of the last report.
 local RESPONDING = 2 -- a replica with a lower lag is responding
@@ -10,19 +11,19 @@ local RECENT = 5 -- far enough above RESPONDING that replicas that fall silent t
 local REFRESH = 5 -- age at which the record is rewritten
 local UNWATCHED = 30 -- age that shows that no gateway was watching; Redis drops a silent replica after 60 by default
 
--- next_state applies the rule. lags is in ascending order, and the record's state and age may be nil.
-local function next_state(lags, was, age)
+-- next_state applies the rule. lags is in ascending order, and the record's state may be nil.
+local function next_state(lags, was, was_unwatched)
   local any_responds = #lags >= 1 and lags[1] < RESPONDING
   local two_are_recent = #lags >= 2 and lags[2] < RECENT
 
   if any_responds then return two_are_recent and 'confirming' or 'one' end
   if two_are_recent or was == 'silent' then return 'silent' end
-  if was == 'confirming' and (#lags >= 2 or age >= UNWATCHED) then return 'silent' end
+  if was == 'confirming' and (#lags >= 2 or was_unwatched) then return 'silent' end
   return #lags >= 1 and 'one' or 'none'
 end
 
 local info = redis.pcall('INFO', 'replication')
-if type(info) ~= 'string' then return 'none' end -- scripts can't call INFO
+if type(info) ~= 'string' then return 'none unknown' end -- scripts can't call INFO
 if string.find(info, 'role:slave', 1, true) then return redis.error_reply('This server is a replica') end
 
 -- A replica that is still loading its data has the offset 0, and so has a backup tool. Neither confirms anything.
@@ -37,14 +38,17 @@ local recorded, recorded_id, recorded_at = string.match(redis.call('GET', KEYS[1
 local is_still_isolated = recorded == 'silent' and string.find(info, 'repl_backlog_active:0', 1, true)
 local was = (recorded_id == id or is_still_isolated) and recorded or nil
 
+-- An old record doesn't prove that nobody was watching. Redis may have refused to delete it, or resharding may have moved
+-- the check to another key and back. A gateway that was watching knows better.
 local now = clock()
 local age = was and math.abs(now - tonumber(recorded_at))
-local state = next_state(lags, was, age)
+local was_unwatched = was and age >= UNWATCHED and ARGV[1] ~= id
+local state = next_state(lags, was, was_unwatched)
 
 if state == 'none' or state == 'one' then
-  if recorded then redis.call('DEL', KEYS[1]) end
+  if recorded then redis.pcall('DEL', KEYS[1]) end -- the state holds even if Redis is refusing writes
 elseif state ~= was or age >= REFRESH then
   redis.call('PERSIST', KEYS[1]) -- allows the next write even when out of memory
   redis.call('SET', KEYS[1], string.format('%s %s %d', state, id, now))
 end
-return state
+return state .. ' ' .. id
