@@ -2,7 +2,6 @@ package assembly_test
 
 import (
 	"io"
-	"log/slog"
 	"maps"
 	"net/http"
 	"strings"
@@ -28,7 +27,7 @@ func startApp(t *testing.T, project uuid.UUID, environ map[string]string) region
 	r := regionalApp{&host{t: t, app: fiber.New(), project: project}, &testkit.Log{}}
 	r.Gateway = open(t, gateway.Config{
 		Settings: loadSettings(t, environ), Stores: stores.FromSettings, Registry: stores.Registry,
-		AuditLog: io.Discard, Logger: slog.New(slog.NewTextHandler(r.log, nil)),
+		AuditLog: io.Discard, Logger: r.log.Logger(),
 	})
 	r.app.Use(r.Handler())
 	r.app.Get("/", r.GuardFor(anyRole), teapot)

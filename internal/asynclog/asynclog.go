@@ -24,7 +24,7 @@ type Queue struct {
 	mu      sync.Mutex
 	calls   []func()
 	dropped int
-	started time.Time // when the current call started; zero if there is no goroutine
+	started time.Time // start time of the current call; zero if there is no goroutine
 }
 
 // Add queues a call without waiting for it.
