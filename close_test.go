@@ -101,8 +101,8 @@ func TestClose_MarksBillAsIncompleteIfAHandlerOutlastsIt(t *testing.T) {
 	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/usage", nil)
 	request.RemoteAddr = "127.0.0.1:1"
 	start().Admin().ServeHTTP(usage, request)
-	if usage.Header().Get("X-Usage-Incomplete") == "" {
-		t.Errorf("GET /usage after a restart: got %d with the headers %v, want X-Usage-Incomplete", usage.Code, usage.Header())
+	if got := usage.Header().Get("X-Usage-Incomplete"); !strings.Contains(got, "stopped before its final write") {
+		t.Errorf("GET /usage after a restart: got %d with the caveats %q, want one about the gateway that stopped", usage.Code, got)
 	}
 }
 
