@@ -21,8 +21,8 @@ func (g *guardedRequest) setIdentity() {
 	}
 	dropReservedTrailers(header, g.price)
 
-	var buffer [512]byte
-	setHeaderLines(header, g.appendIdentity(buffer[:0]))
+	g.own.scratch = g.appendIdentity(g.own.scratch[:0])
+	setHeaderLines(header, g.own.scratch)
 }
 
 func (g *guardedRequest) appendIdentity(b []byte) []byte {

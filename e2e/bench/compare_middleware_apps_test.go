@@ -52,7 +52,7 @@ func serveApp(stack string) error {
 func addProtect(app *fiber.App, logFile io.Writer) error {
 	g, err := gateway.New(gateway.Config{
 		Store: redisstore.At(redisstore.Config{URL: os.Getenv("APP_REDIS")}), Secret: os.Getenv("APP_SECRET"),
-		PolicyFile: os.Getenv("APP_POLICY"), Env: []string{"GATEWAY_AUDIT_FORWARDED=all"}, AuditLog: logFile,
+		PolicyFile: os.Getenv("APP_POLICY"), AuditLog: logFile,
 	})
 	if err != nil {
 		return err
