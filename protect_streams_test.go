@@ -241,3 +241,21 @@ func TestStreamedUploads_FollowTheRoute(t *testing.T) {
 		t.Errorf("upload that outlasts its lease: got %s, want lease_ended", got)
 	}
 }
+
+func TestStreamedUploads_AreRecheckedAfterBuffering(t *testing.T) {
+	t.Parallel()
+	s, app := newSite(t, "routes: {/: {buffer_body: true}}"), newApp(fiber.Config{StreamRequestBody: true})
+	s.Protect(app)
+	app.Post("/", sendOK)
+	s.url = serveApp(t, app)
+
+	body, upload := io.Pipe()
+	go func() {
+		_, _ = upload.Write(make([]byte, 24<<20)) // more than the sockets hold, so the request has been admitted
+		s.setPolicy("routes: {/: {auth: deny}}")
+		_ = upload.Close()
+	}()
+	if response := s.open("POST /", s.Key(auth.Grant{}), body); response.StatusCode != http.StatusForbidden {
+		t.Errorf("upload to a route that was closed meanwhile: got status %d, want 403", response.StatusCode)
+	}
+}

@@ -30,7 +30,7 @@ const patternCharacters = `:*+\`
 // prefixGuard is a guard that passes requests on to later routes.
 type prefixGuard struct {
 	check *checkpoint
-	path  string // as the host registered it
+	path  string // the path that the host registered
 
 	lead    string         // the whole literal segments at the start of path, in canonical form
 	prefix  routing.Prefix // the same, for paths whose segments may shift

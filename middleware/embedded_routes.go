@@ -13,7 +13,7 @@ import (
 type hostRoutes struct {
 	policy *policy.Policy
 	table  *routing.Table
-	prices []*Price // in the same order as the table's routes
+	prices []*Price // one price for each of the table's routes
 }
 
 // routes returns the routes of the current policy.
