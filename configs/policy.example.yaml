@@ -28,10 +28,8 @@ default:
 #                            # with the default, 429, many clients wait for days to retry
 #     when_usage_unavailable: refuse # 503 while daily and monthly usage can't be counted; default: allow
 
-routes:
-  /: {auth: required}        # requests without a credential have no project, so these limits wouldn't apply to them
-
-# See docs/edge.md for more routes and docs/issuers.md for identity providers.
+# Every forwarded request needs a credential unless a route says otherwise. See docs/edge.md for routes and
+# docs/issuers.md for identity providers.
 
 projects:
   6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11:

@@ -213,11 +213,11 @@ func TestCompose_RequiresKeyAndRateLimitsExampleProject(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if routes := p.Routes(); len(routes) != 1 || routes[0].Prefix != "/" || routes[0].Auth != configs.ProxyAuthRequired {
-		t.Errorf("the routes are %+v, want only / with auth: required, because the port is open on every interface", routes)
+	if routes := p.Routes(); len(routes) != 0 {
+		t.Errorf("the routes are %+v, want none, so that every path needs a key: the port is open on every interface", routes)
 	}
 	if got := compose(t).environment["GATEWAY_PROXY_AUTH"]; got != "" {
-		t.Errorf("GATEWAY_PROXY_AUTH is %q, want the default, so that a new route isn't public", got)
+		t.Errorf("GATEWAY_PROXY_AUTH is %q, want the default, so that no path is public", got)
 	}
 	if limit := p.Project(p.IDs()[0]).RequestsPerMinute; limit == 0 || limit > 100 {
 		t.Errorf("the example project has requests_per_minute: %d, want a limit of at most 100, so that it's easy to hit", limit)

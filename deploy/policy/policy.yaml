@@ -7,5 +7,3 @@ projects:
     name: example
     locks_per_minute: 1200
     requests_per_minute: 60
-routes:
-  /: {auth: required} # every forwarded request needs a key
