@@ -58,7 +58,7 @@ func TestCaches_DoNotShareResponsesBetweenCustomers(t *testing.T) {
 			for _, c := range []struct{ header, prefix, target string }{
 				{"Apikey", "", "/rest?cache=max-age%3D60"},
 				{"Apikey", "", "/rest?cache=max-age%3D60&vary=Accept-Encoding&vary=Referer"},
-				{harness.AuthorizationHeader, "Bearer ", "/rest?cache=private,max-age%3D60"}, // as the manual advises
+				{harness.AuthorizationHeader, "Bearer ", "/rest?cache=max-age%3D60"},
 			} {
 				for _, project := range []uuid.UUID{uuid.New(), uuid.New()} {
 					got := visitor.Do(harness.Get(c.target).With(c.header, c.prefix+g.Client(t, project).Credential))

@@ -96,7 +96,7 @@ routes:
 	r := p.send("GET /", p.bearer).want(200, "")
 	wantHeaders(t, r.Header, map[string]string{
 		"Cache-Control": "filter", "Link": "a|b", "Access-Control-Allow-Origin": "filter", "Content-Type": "api",
-		"Set-Cookie": "filter=1|api=1", "Vary": "api, X-A, X-B",
+		"Set-Cookie": "filter=1|api=1", "Vary": "api, Authorization, X-A, X-B",
 		"X-RateLimit-Limit": "50", "X-Volcano-Request-Id": p.forwarded()[0].Header.Get("X-Volcano-Request-Id"),
 	})
 
