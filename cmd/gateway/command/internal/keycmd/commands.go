@@ -70,7 +70,8 @@ title rows, names the columns:
                locally and never printed
   plan         the plan for a new project; an existing project keeps its plan
   label        free text
-  role         service_role (default) or anon
+  role         service_role (default) or anon. If it's empty, an existing key
+               keeps its role
   permissions  a comma- or space-separated list, or a PostgreSQL or JSON array
                (default: none)
   expires_at   a date or time like 2030-01-31 12:00:00+01, 31 Jan 2030 or

@@ -85,6 +85,15 @@ func TestKeyImport_AppliesRevocationsBeforeChangesThatFail(t *testing.T) {
 	file("pro").Succeeds("key import -", "projects: 1 to create keys: 1 to adopt, 0 to change, 0 to end")
 }
 
+func TestKeyImport_EmptyRoleDoesNotPromoteAnAnonKey(t *testing.T) {
+	_, s := clitest.StartRegistry(t, app, nil)
+	const header = "project,key,role,permissions"
+	s.WithKeyFile(header, "acme,$1,anon,").Succeeds("key import -", "1 to adopt")
+
+	s.WithKeyFile(header, "acme,$1,NULL,", "acme,$2,,locks.manage").Succeeds("key import -", "1 to adopt, 0 to change")
+	s.With("LOCKS_KEY", clitest.OldKey+"2").Succeeds("locks") // a new key is a service-role key
+}
+
 func TestKeyImport_RefusesNullLikeNamesForNewProjects(t *testing.T) {
 	_, s := clitest.StartRegistry(t, app, nil)
 	s.WithKeyFile("project,key", "null,$1", "None,$2", "<nil>,$3", "nullable,$4").Fails("key import -", "bad lines: 3", "line 2: the project looks like a null value")

@@ -165,15 +165,14 @@ func asUUID(text string) (id uuid.UUID, isUUID bool) {
 }
 
 // adoption builds the adoption request for a row. Columns missing from the file are omitted so that an existing key
-// keeps its values. An empty cell selects the default.
+// keeps its values. An empty cell selects the default, but an empty role is omitted too, so that it can't promote an
+// anon key.
 func (c cells) adoption(hash issuedkey.Hash) (a manager.Adoption, err error) {
 	a.SHA256 = hex.EncodeToString(hash[:])
 	if c.has(labelColumn) {
 		a.Label = new(c.get(labelColumn))
 	}
-	if c.has(roleColumn) {
-		a.Role = cmp.Or(auth.Kind(strings.ToLower(c.get(roleColumn))), auth.ServiceRole)
-	}
+	a.Role = auth.Kind(strings.ToLower(c.get(roleColumn)))
 	if c.has(permissionsColumn) {
 		if a.Permissions, err = parsePermissions(c.get(permissionsColumn)); err != nil {
 			return a, err
