@@ -101,6 +101,7 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 	lists := strings.NewReplacer(
 		"203.0.113.", "127.0.1.", "198.51.100.", "127.0.2.", "192.0.2.", "127.0.3.",
 		"6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11", e.project.String(), "routes:", "routes:\n  /: {auth: optional, ip_requests_per_minute: 3}",
+		"/admin: {", "/admin: {auth: required, ", // these gateways don't have the default GATEWAY_PROXY_AUTH
 	).Replace(fixture.CodeBlocks(t, section, "yaml")[0])
 	harness.Rewrite(t, e.front.Settings["GATEWAY_POLICY_FILE"], lists)
 	for _, g := range e.gateways {
