@@ -100,6 +100,7 @@ func TestMovingIn_DocumentedNginxConfig(t *testing.T) {
 	t.Cleanup(api.Close)
 	g := harness.Start(t, harness.Settings{
 		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_REGISTRY": "bolt://" + t.TempDir() + "/registry.db", "GATEWAY_REGISTRY_MANAGERS": uuid.NewString(),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "routes: {/orders: {auth: optional}}"),
 	})
 
 	public := redistest.FreeAddr(t)

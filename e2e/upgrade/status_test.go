@@ -79,12 +79,12 @@ func TestStatus_ShowsEachProblemOnceAcrossReleases(t *testing.T) {
 	old.Signal(syscall.SIGHUP)
 
 	// Releases may word a problem differently, so these texts match either wording.
-	const cause = "Cause:      requests to "
-	texts := []string{"issuer login can't be read", "GATEWAY_POLICY_FILE was refused", cause + "/search ", cause + "/billing "}
+	const title = "Most requests to "
+	texts := []string{"issuer login can't be read", "GATEWAY_POLICY_FILE was refused", title + "/search ", title + "/billing "}
 	until(old, texts...)
 
 	failing[old] = []string{"/search", "/orders"}
-	until(current, append(texts, cause+"/orders ")...)
+	until(current, append(texts, title+"/orders ")...)
 
 	var got []string
 	for _, n := range current.Notices(health.Critical) {
