@@ -63,12 +63,13 @@ type countsFile struct {
 	path    string
 	db      *bbolt.DB          // nil until the file has been opened
 	pending map[countKey]int64 // the counters that earlier saves failed to write
+	damage  error              // set if the file was damaged while open; nothing more is saved until a restart
 }
 
 func (f *countsFile) open() (err error) {
 	if f.db == nil {
 		anyFormat := func(*bbolt.Tx) error { return nil } // a new format gets a new bucket
-		f.db, err = openFile(f.path, fileKind{name: "counter file", checkFormat: anyFormat, damaged: errCountsDamaged})
+		f.db, err = openFile(f.path, fileKind{name: "counter file", checkFormat: anyFormat, damaged: errCountsDamaged, savesFreelist: true})
 	}
 	return err
 }
@@ -102,6 +103,10 @@ func (f *countsFile) load(restore func(countKey, int64)) error {
 
 // save writes the changed counters, along with any that an earlier call failed to write. It takes ownership of changed.
 func (f *countsFile) save(changed map[countKey]int64, now time.Time) error {
+	if f.damage != nil {
+		return f.damage
+	}
+
 	if len(f.pending) == 0 {
 		f.pending = changed
 	} else {
@@ -112,7 +117,10 @@ func (f *countsFile) save(changed map[countKey]int64, now time.Time) error {
 	// In key order, neighbors share a transaction, so each page is written only once.
 	keys := slices.SortedFunc(maps.Keys(f.pending), func(a, b countKey) int { return bytes.Compare(a[:], b[:]) })
 	for part := range slices.Chunk(keys, countsPerWrite) {
-		if err := f.write(part, now); err != nil {
+		switch err := f.write(part, now); {
+		case errors.Is(err, errCountsDamaged):
+			return f.abandon(err)
+		case err != nil:
 			return err
 		}
 		for _, key := range part {
@@ -120,6 +128,15 @@ func (f *countsFile) save(changed map[countKey]int64, now time.Time) error {
 		}
 	}
 	return nil
+}
+
+// abandon deletes a damaged file and stops using it. The file stays open, because the transaction that hit the damage
+// may never end, and db.Close would wait for it.
+func (f *countsFile) abandon(damage error) error {
+	f.db = nil
+	f.pending = nil
+	f.damage = errors.Join(fmt.Errorf("%w; the next start replaces it", damage), os.Remove(f.path))
+	return f.damage
 }
 
 // write saves some pending counters in one transaction. It also deletes up to countsPerWrite counters whose windows have
@@ -200,7 +217,7 @@ func (s *Store) saveCountsUntil(ctx context.Context) {
 	for wait.Sleep(ctx, countsInterval) {
 		err := s.saveCounts()
 		if err != nil && !isFailing {
-			s.log.Error("can't save the rate limit counters, so a restart would reset them; will retry", "file", s.counts.path, "error", err)
+			s.log.Error("can't save the rate limit counters, so a restart would reset them", "file", s.counts.path, "error", err)
 		}
 		isFailing = err != nil
 	}

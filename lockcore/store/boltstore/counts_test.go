@@ -142,3 +142,34 @@ func TestCounts_AreSavedAfterAFault(t *testing.T) {
 		})
 	}
 }
+
+func TestCounts_DamageToTheOpenFileDoesNotStopTheStore(t *testing.T) {
+	metaPages := 2 * os.Getpagesize()
+	for name, damage := range map[string]func(content []byte) []byte{
+		"emptied":     func([]byte) []byte { return nil },
+		"truncated":   func(content []byte) []byte { return content[:metaPages] },
+		"overwritten": func(content []byte) []byte { clear(content[metaPages:]); return content },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				path := filepath.Join(t.TempDir(), "locks.db")
+				s := openInBubble(t, path)
+				wantAdmitted(t, s, "before the damage", hourly, 1, 1)
+				time.Sleep(5 * time.Second)
+				must(t, os.WriteFile(path+countsSuffix, damage(readFile(t, path+countsSuffix)), 0o600))
+
+				for range 2 {
+					wantAdmitted(t, s, "after the damage", hourly, 2, 2)
+					time.Sleep(5 * time.Second)
+				}
+				wantAdmitted(t, s, "over the limit", hourly, 1, 0)
+				must(t, s.Close())
+
+				s = openInBubble(t, path)
+				wantAdmitted(t, s, "after a restart", hourly, 3, 3)
+				must(t, s.Close())
+				wantAdmitted(t, openInBubble(t, path), "after another restart", hourly, 5, 2)
+			})
+		})
+	}
+}
