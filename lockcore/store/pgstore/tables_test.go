@@ -94,6 +94,17 @@ func testNewerSchema(t *testing.T, db pgtest.Database) {
 	}
 }
 
+// pg_restore --clean drops only the tables that the dump has. An older dump therefore leaves newer tables in place, but
+// removes the record of their creation.
+func TestTables_SurviveTheRestoreOfAnOlderDump(t *testing.T) {
+	t.Parallel()
+	db := pgtest.Start(t)
+	must(t, start(t, db.URL()).Close())
+	db.Exec(t, "DELETE FROM gateway_locks.additions")
+
+	start(t, db.URL()).want(lockcore.Granted, uuid.New(), acquire("key", me))
+}
+
 // Without a replica identity, a publication of all tables makes every UPDATE and DELETE fail.
 func TestTables_HaveAReplicaIdentity(t *testing.T) {
 	t.Parallel()

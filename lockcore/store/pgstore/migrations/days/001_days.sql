@@ -1,6 +1,6 @@
 -- The requests of single callers in a UTC day. They can't be in the table callers, whose rows any gateway purges after
 -- two minutes.
-CREATE TABLE gateway_locks.days (
+CREATE TABLE IF NOT EXISTS gateway_locks.days (
     project uuid,
     caller  uuid,                 -- hash of the user id or the address; all ones in the row that counts a project's callers
     day     timestamptz NOT NULL, -- its start
@@ -9,4 +9,4 @@ CREATE TABLE gateway_locks.days (
 ) WITH (fillfactor = 70, vacuum_truncate = false);
 
 -- For the purge, which finds nothing for most of a day.
-CREATE INDEX days_by_day ON gateway_locks.days (day);
+CREATE INDEX IF NOT EXISTS days_by_day ON gateway_locks.days (day);

@@ -1,5 +1,5 @@
 -- The requests that wait for a lock, at all gateways. Losing a row costs their order, but no lock.
-CREATE TABLE gateway_locks.lines (
+CREATE TABLE IF NOT EXISTS gateway_locks.lines (
     project    uuid,
     name       text COLLATE "C",     -- the lock key; for the slots of a key, KEY.slot-*
     record     bytea NOT NULL,       -- in the format of the package waitline

@@ -1,6 +1,6 @@
 -- The requests counted against small daily and monthly quotas. The table is unlogged, so that counting never waits for
 -- a disk or a standby. A crash or a failover empties it, and gateways then resume from the recorded usage.
-CREATE UNLOGGED TABLE gateway_locks.quotas (
+CREATE UNLOGGED TABLE IF NOT EXISTS gateway_locks.quotas (
     project    uuid,
     name       text,        -- the limit's name in the policy
     start      timestamptz, -- of the day or month
