@@ -47,8 +47,9 @@ func mergeCookies(sent, before, after []byte) []byte {
 	original, updated := cookiesByName(before), cookiesByName(after)
 	placeholders := placeholderNames(sent)
 	if !slices.Equal(original[sweepDetector], updated[sweepDetector]) {
-		removePlaceholders(original, placeholders)
-		removePlaceholders(updated, placeholders)
+		for name := range placeholders {
+			removePlaceholders(name, original, updated)
+		}
 	}
 
 	changed, changedSpellings := map[string]bool{}, map[string]bool{}

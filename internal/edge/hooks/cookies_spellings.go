@@ -83,9 +83,21 @@ func addCookiePlaceholders(to *fasthttp.RequestHeader, sent []byte) {
 	}
 }
 
-// removePlaceholders removes the placeholders from a result of cookiesByName.
-func removePlaceholders(cookies map[string][]string, placeholders map[string]bool) {
-	for name := range placeholders {
-		cookies[name] = slices.DeleteFunc(cookies[name], func(cookie string) bool { return cookie == name+"=" })
+// removePlaceholders removes a name's placeholders from the cookies as the hooks received and left them. It keeps the
+// client's own empty cookies, or deleting one of those wouldn't count as a change.
+func removePlaceholders(name string, original, updated map[string][]string) {
+	const copies = 2 // of each placeholder
+	fromClient := max(0, countEmpty(name, original[name])-copies)
+	for _, cookies := range []map[string][]string{original, updated} {
+		extra := max(0, countEmpty(name, cookies[name])-fromClient)
+		cookies[name] = cookies[name][extra:]
 	}
+}
+
+// countEmpty returns the number of empty cookies in a group from cookiesByName, where they come first.
+func countEmpty(name string, group []string) (n int) {
+	for n < len(group) && group[n] == name+"=" {
+		n++
+	}
+	return n
 }
