@@ -1,6 +1,7 @@
 package boltstore
 
 import (
+	"bytes"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -172,4 +173,21 @@ func TestCounts_DamageToTheOpenFileDoesNotStopTheStore(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A small bucket is stored inline: its name is followed by a 16-byte header and then by its only page.
+func TestCounts_ADamagedInlinePageDoesNotBlockTheStart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "locks.db")
+		s := openInBubble(t, path)
+		wantAdmitted(t, s, "before the damage", hourly, 3, 3)
+		must(t, s.Close())
+
+		content := readFile(t, path+countsSuffix)
+		_, bucket, _ := bytes.Cut(content, countsBucket)
+		clear(bucket[:64])
+		must(t, os.WriteFile(path+countsSuffix, content, 0o600))
+
+		wantAdmitted(t, openInBubble(t, path), "after a restart", hourly, 6, 5)
+	})
 }
