@@ -143,6 +143,39 @@ func TestPaths_GuardsWithPatternsCoverOnlyTheirPaths(t *testing.T) {
 	})
 }
 
+func TestPaths_GuardAfterAParameterLeavesOtherOddPathsAlone(t *testing.T) {
+	t.Parallel()
+	eachEntry(t, fiber.Config{}, func(t *testing.T, s *site, app *fiber.App) {
+		app.Use("/:tenant/admin", s.Guard())
+		app.Use("/v:version<int>", s.Guard())
+		app.Use("/shops/:shop<regex([^/]+)>/staff", s.Guard())
+		app.Use(sendOK)
+		s.url = serveApp(t, app)
+
+		for path, want := range map[string]int{
+			"/packages/a%2Fb": 200, "/files/a;b": 200, "/links/https://example.test/a": 200, "/tags/c%23": 200,
+			"/a/admin": 401, "/a//admin": 400, "/a%2FADMIN": 400, "/a/b/../%61dmin": 400, "/a%5Cadmin": 400,
+			"/v1/a": 401, "//v1/a": 400, "/a/../v1": 400, "/a/../shops/1/staff": 400,
+		} {
+			s.want(want, "GET "+path, "")
+		}
+	})
+}
+
+func TestProtect_ExplainsARefusalCausedByAPartialPrefix(t *testing.T) {
+	t.Parallel()
+	s, app := newSite(t, "routes: {/api-docs: {auth: off}, /api-status: {auth: off}}"), newApp(fiber.Config{})
+	s.Protect(app)
+	app.Get("/api-status", sendOK)
+	app.Group("/api", (*fiber.Ctx).Next)
+	app.Get("/api-docs", sendOK)
+	s.url = serveApp(t, app)
+
+	s.want(http.StatusOK, "GET /api-status", "")
+	s.want(http.StatusBadRequest, "GET /api-docs", "")
+	testkit.Eventually(t, "the log names the prefix", func() bool { return s.log.Count("add its handler before", "prefix=/api ") == 1 })
+}
+
 func mountShop(s *site, app *fiber.App) {
 	shop := fiber.New()
 	shop.Use(s.Guard())

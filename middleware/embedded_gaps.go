@@ -54,7 +54,7 @@ func newPrefixGuard(app *fiber.App, check *checkpoint, path string, isMiddleware
 	config := app.Config()
 	g := &prefixGuard{check: check, path: path, isStrict: config.StrictRouting, isCaseSensitive: config.CaseSensitive}
 	g.lead = routing.SpellingOf(leadOf(path)).Canonical
-	g.prefix = routing.NewPrefix(g.lead)
+	g.prefix = routing.NewPrefix(g.lead, literalsAfterLead(path))
 
 	isLiteral := !strings.ContainsAny(path, patternCharacters)
 	switch {
@@ -74,6 +74,20 @@ func leadOf(path string) string {
 		path = path[:max(0, strings.LastIndexByte(path[:end], '/'))]
 	}
 	return strings.TrimRight(path, "/")
+}
+
+// literalsAfterLead returns the literal text at the start of each segment of a Fiber path that follows its lead.
+func literalsAfterLead(path string) (literals []string) {
+	pattern, _, _ := strings.Cut(path[len(leadOf(path)):], "<") // a constraint can contain slashes
+	for segment := range strings.SplitSeq(pattern, "/") {
+		if end := strings.IndexAny(segment, patternCharacters); end >= 0 {
+			segment = segment[:end]
+		}
+		if segment != "" {
+			literals = append(literals, segment)
+		}
+	}
+	return literals
 }
 
 // isBelow reports whether path is prefix or lies below it, ignoring case. prefix has no trailing slash.

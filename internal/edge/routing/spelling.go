@@ -46,17 +46,38 @@ func isPlainPath(path string) bool {
 	return !strings.Contains(path, "//")
 }
 
-// Prefix is a literal path prefix.
-type Prefix struct{ tree *Tree[bool] }
+// Prefix is a path prefix: literal segments, which may be followed by a pattern.
+type Prefix struct {
+	tree  *Tree[bool]
+	later []string // how the pattern's segments begin, each with its slash and case-folded
+}
 
-// NewPrefix returns a Prefix of whole segments, which must be in canonical form.
-func NewPrefix(canonical string) Prefix { return Prefix{treeWith(canonical)} }
+// NewPrefix returns a Prefix of whole segments, which must be in canonical form. If a pattern follows them, later holds
+// the literal text with which its segments begin.
+func NewPrefix(canonical string, later []string) Prefix {
+	p := Prefix{tree: treeWith(canonical)}
+	for _, start := range later {
+		p.later = append(p.later, foldCase(SpellingOf("/"+start).Canonical))
+	}
+	return p
+}
+
+func foldCase(s string) string { return strings.ToUpper(strings.ToLower(s)) }
 
 // MightShiftInto reports whether a server might drop, split or resolve some of the path's segments and end up below p.
 func (s Spelling) MightShiftInto(p Prefix) bool {
-	if s.parsed == nil {
+	if s.parsed == nil || s.isUndecoded {
 		return s.isUndecoded
 	}
+
+	// Canonical has every segment that a server might see, so no reading matches a pattern whose text isn't in it.
+	folded := foldCase(s.Canonical)
+	for _, start := range p.later {
+		if !strings.Contains(folded, start) {
+			return false
+		}
+	}
+
 	isRoot := p.tree.value != nil
-	return s.isUndecoded || isRoot || p.tree.mightReachAny(*s.parsed)
+	return isRoot || p.tree.mightReachAny(*s.parsed)
 }
