@@ -86,11 +86,12 @@ func EndText(e *audit.Event) string {
 		return "the response ended after " + MS(e.TotalMS).String()
 	}
 
-	text := fmt.Sprintf("ended by %s after %s; ", eventcode.DescribeEndedBy(e.EndedBy), MS(e.TotalMS))
-	if e.BytesSent == 0 {
-		text += "nothing sent"
-	} else {
-		text += fmt.Sprintf("first byte after %s, %s sent", MS(e.FirstByteMS), Bytes(e.BytesSent))
+	text := fmt.Sprintf("ended by %s after %s", eventcode.DescribeEndedBy(e.EndedBy), MS(e.TotalMS))
+	switch {
+	case e.BytesSent > 0:
+		text += fmt.Sprintf("; first byte after %s, %s sent", MS(e.FirstByteMS), Bytes(e.BytesSent))
+	case e.Upstream != "": // an embedding app has no upstream, and doesn't count its streams' bytes
+		text += "; nothing sent"
 	}
 
 	if e.BytesReceived > 0 {
