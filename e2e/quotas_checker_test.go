@@ -43,11 +43,12 @@ type freeTier struct {
 
 // freeUser is a project with one quota.
 type freeUser struct {
-	project    uuid.UUID
-	field      string // like credits_per_day
-	quota      int64
-	billingDay int
-	clients    []*harness.Client // one for each gateway that can use the quota
+	project     uuid.UUID
+	field       string // like credits_per_day
+	quota       int64
+	billingDay  int
+	guardClient *harness.Client   // one of clients, or nil
+	clients     []*harness.Client // one for each gateway that can use the quota
 }
 
 func (u *freeUser) inCredits() bool { return strings.HasPrefix(u.field, "credits") }
@@ -75,8 +76,7 @@ func openFreeTier(t *testing.T, source rand.Source, gateways int, s harness.Sett
 	return f
 }
 
-// addGuard starts an app whose guarded handler calls the API. The guard ignores routes, so it uses only request quotas, not
-// credits.
+// addGuard starts an app whose guarded handler calls the API's free route, so it uses only request quotas, not credits.
 func (f *freeTier) addGuard() {
 	f.guard = harness.New(f.t, f.settings)
 	f.guard.Settings[guardedAPI] = fmt.Sprintf("%s/%d?status=200", f.settings["GATEWAY_UPSTREAM"], freeRoute)
@@ -96,8 +96,12 @@ func (f *freeTier) signUp(fields ...string) (added []*freeUser) {
 		u := &freeUser{project: uuid.New(), field: field, quota: 40 + f.random.Int64N(60), billingDay: 1 + f.random.IntN(31)}
 		key := f.gateways[0].Mint(f.t, auth.Grant{Kind: auth.ServiceRole, Project: u.project})
 		for _, g := range f.gatewaysAndGuard() {
-			if g != f.guard || !u.inCredits() {
+			switch {
+			case g != f.guard:
 				u.clients = append(u.clients, g.ClientWith(f.t, key))
+			case !u.inCredits():
+				u.guardClient = g.ClientWith(f.t, key)
+				u.clients = append(u.clients, u.guardClient)
 			}
 		}
 		added = append(added, u)
@@ -205,7 +209,12 @@ func (f *freeTier) startClients(users ...*freeUser) (wait func()) {
 // untilUsedUp sends requests to random gateways until one responds with 402.
 func (f *freeTier) untilUsedUp(u *freeUser, random *rand.Rand, next func() harness.Request) {
 	for began := time.Now(); time.Since(began) < 2*harness.MaxWait; time.Sleep(time.Millisecond) {
-		got, err := oneOf(random, u.clients...).Send(next())
+		client, request := oneOf(random, u.clients...), next()
+		if client == u.guardClient { // the guard would charge another route's price for the app's free call
+			request.Path = fmt.Sprint("/", freeRoute)
+		}
+
+		got, err := client.Send(request)
 		switch {
 		case got.Status == http.StatusPaymentRequired:
 			return
