@@ -301,7 +301,7 @@ func TestGuard_RequestThatALaterGuardRefusesIsNotBilled(t *testing.T) {
 func TestGuard_ReplacesForgedIdentityForFibersProxy(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fmt.Fprint(w, r.Header.Values("X-Volcano-Project-Id"), r.Header.Values("X-Volcano-User-Id"), r.Trailer)
+		fmt.Fprint(w, r.Header.Values("X-Volcano-Project-Id"), r.Header.Values("X-Volcano-User-Id"), r.Trailer) //nolint:gosec // no browser reads it
 	}))
 	t.Cleanup(api.Close)
 
