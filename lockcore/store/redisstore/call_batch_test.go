@@ -28,6 +28,11 @@ func scriptRuns(t *testing.T, server *redistest.Server) (runs int) {
 	return runs
 }
 
+// onlyLockScripts returns a Config without the periodic checks, whose scripts would add to scriptRuns.
+func onlyLockScripts(server *redistest.Server) Config {
+	return Config{URL: server.URL(), Recovery: NoRecovery, MinReplicas: NoConfirmation}
+}
+
 // Each run decodes a whole queue, so a crowd's polls must never run one by one, whatever the fault.
 func TestBatch_RetriesRejectedPollsTogether(t *testing.T) {
 	t.Parallel()
@@ -46,7 +51,7 @@ func TestBatch_RetriesRejectedPollsTogether(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			server := redistest.Start(t)
-			s := openAt(t, Config{URL: server.URL(), Recovery: NoRecovery}, timeout, t.Output())
+			s := openAt(t, onlyLockScripts(server), timeout, t.Output())
 			s.run([]*store.Call{firstPoll(project, "held", 0)})
 
 			batch := make([]*store.Call, maxGroupSize)
@@ -76,7 +81,7 @@ func TestBatch_RetriesRejectedPollsTogether(t *testing.T) {
 func TestBatch_RetriesRejectedAcquiresForManySlotsTogether(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
-	s, project := openAt(t, Config{URL: server.URL(), Recovery: NoRecovery}, timeout, t.Output()), uuid.New()
+	s, project := openAt(t, onlyLockScripts(server), timeout, t.Output()), uuid.New()
 	s.run([]*store.Call{firstPoll(project, "other", 0)}) // loads the script
 
 	batch := make([]*store.Call, maxGroupSize)
