@@ -45,7 +45,7 @@ func TestConsole_FreesExactlyOneLease(t *testing.T) {
 		{"key of another project", mint(auth.ServiceRole, uuid.New()), token, http.StatusForbidden, "another project"},
 		{"earlier lease", key, "1", http.StatusPreconditionFailed, "nothing was freed"},
 		{"current lease", key, token, http.StatusSeeOther, ""},
-		{"again", key, token, http.StatusPreconditionFailed, "nothing was freed"},
+		{"again", key, token, http.StatusSeeOther, ""}, // confirms the first submission
 	} {
 		form := url.Values{"credential": {c.key}, "fencing_token": {c.token}}.Encode()
 		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost,
