@@ -166,10 +166,21 @@ func LimitValue(limit policy.Explanation) json.RawMessage {
 	return json.RawMessage(strconv.Quote(limit.Value))
 }
 
-// Copy atomically copies all changes from one registry into an empty one. It returns the number of changes copied.
+// Copy atomically copies all changes from one registry into another, which must be empty or an earlier copy. It returns
+// the number of changes that the target then has.
 func Copy(ctx context.Context, from, to changes.Storage) (int, error) {
+	// Read the target first, so that it can't be ahead of the source just because both are the same database.
+	var last changes.Position
+	err := to.Read(ctx, changes.Query{}, func(change changes.Change) error {
+		last = change.Position
+		return nil
+	})
+	if err != nil {
+		return 0, fmt.Errorf("the target can't be read: %w", err)
+	}
+
 	var all []changes.Change
-	err := from.Read(ctx, changes.Query{}, func(change changes.Change) error {
+	err = from.Read(ctx, changes.Query{}, func(change changes.Change) error {
 		all = append(all, change)
 		_, err := decode(change)
 		return err
@@ -178,10 +189,13 @@ func Copy(ctx context.Context, from, to changes.Storage) (int, error) {
 		return 0, fmt.Errorf("the source can't be read: %w", err)
 	}
 
-	switch err := to.Append(ctx, changes.Position{}, all); {
-	case errors.Is(err, changes.ErrBehind):
-		return 0, errors.New("the target already has changes; copy to an empty registry")
-	case err != nil:
+	// Registries that share a change share all earlier ones too.
+	shared := 1 + slices.IndexFunc(all, func(change changes.Change) bool { return change.Position == last })
+	if shared == 0 && last.Number > 0 {
+		return 0, errors.New("the target already has changes that the source doesn't; copy to an empty registry")
+	}
+
+	if err := to.Append(ctx, last, all[shared:]); err != nil {
 		return 0, fmt.Errorf("the target can't be written: %w", err)
 	}
 	return len(all), nil

@@ -35,10 +35,15 @@ var Commands = []cli.Command{
 	},
 	{
 		Name: "registry copy", Args: "FROM TO", Run: registryCopy,
-		Summary:   "copy a registry into an empty one",
-		Example:   "gateway registry copy bolt://gateway-data/registry.db env:NEW_REGISTRY",
-		Details:   registryCopyDetails,
-		Variables: []cli.Variable{{Name: "NAME", Meaning: "URL of a registry passed as env:NAME"}, standbyVariable},
+		Summary: "copy a registry into an empty one",
+		Example: "gateway registry copy bolt://gateway-data/registry.db env:NEW_REGISTRY",
+		Details: registryCopyDetails,
+		Variables: []cli.Variable{
+			{Name: "NAME", Meaning: "URL of a registry passed as env:NAME"},
+			{Name: "GATEWAY_STORE", Meaning: "where to look for running gateways"},
+			{Name: "GATEWAY_AUDIT_HISTORY", Meaning: "where to look instead, if it's a separate server"},
+			standbyVariable,
+		},
 	},
 	{
 		Name: "registry accept", Run: manager.Command(registryAccept),
@@ -56,6 +61,8 @@ gateway first.
 `
 
 const registryCopyDetails = `
-Don't change any customer or key until every gateway uses the new registry. If
-a registry is a local file, stop its gateway first.
+Stop the gateways first. If one is running, the command still copies, but exits
+with 1. Running it again adds the changes that TO is missing. To move without
+downtime instead, ignore that error, and don't change any customer or key until
+every gateway uses the new registry.
 `

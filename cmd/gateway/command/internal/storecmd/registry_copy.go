@@ -1,6 +1,7 @@
 package storecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +20,7 @@ import (
 // registryCopyTimeout is far longer than a normal copy takes. It guards against a hung database or a missing standby.
 const registryCopyTimeout = 10 * time.Minute
 
-// registryCopy implements "gateway registry copy". It copies a registry into an empty one.
+// registryCopy implements "gateway registry copy". It copies a registry into an empty one, or updates an earlier copy.
 func registryCopy(ctx context.Context, env cli.Env, args []string) (err error) {
 	fromURL, toURL, err := parseTwoURLs(env.Flags("registry copy"), args, "two registries, each as a GATEWAY_REGISTRY URL")
 	if err != nil {
@@ -59,8 +60,15 @@ func registryCopy(ctx context.Context, env cli.Env, args []string) (err error) {
 	}
 	defer func() { err = errors.Join(err, target.Close()) }()
 
+	// This is reported last, like the same error from "gateway store copy". A gateway can't be using a local file that
+	// this command has opened.
+	var runningErr error
+	if from.Registry.Scheme != configs.SchemeBolt {
+		runningErr = checkRegistryIdle(ctx, env)
+	}
+
 	copied, err := copyUnchanged(ctx, source, target)
-	if err != nil {
+	if err := cmp.Or(err, runningErr); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(env.Stdout, "copied %s to %s (changes: %d)\nLater changes aren't copied, so make none until every gateway has the new GATEWAY_REGISTRY.\n",
@@ -81,7 +89,7 @@ func copyUnchanged(ctx context.Context, source, target changes.Storage) (int, er
 		return 0, fmt.Errorf("copied %d %s, but FROM may have later ones: %w", copied, humanize.Plural(copied, "change"), err)
 	case found:
 		return 0, fmt.Errorf("FROM changed during the copy, so TO is missing the changes after number %d: "+
-			"stop all writes to the registry and copy again to an empty target", copied)
+			"stop all writes to the registry and run this command again", copied)
 	}
 	return copied, nil
 }

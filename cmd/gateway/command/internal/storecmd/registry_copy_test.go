@@ -3,17 +3,21 @@ package storecmd
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/directstore"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/internal/registry/changes/changestest"
+	"github.com/project-locks/gateway/internal/setup/build"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // withStorage opens the registry at url, creating it if necessary, and passes it to use.
@@ -57,7 +61,7 @@ func TestRegistryCopy_ThroughPostgresAndBack(t *testing.T) {
 		{from: "env:DB", to: last, want: "the registry is missing or empty"},
 		{from: first, to: "env:DB", requireStandby: "true", want: "no synchronous standby"},
 		{from: first, to: "env:DB", want: "(changes: 3)"},
-		{from: first, to: "env:DB", want: "the target already has changes"},
+		{from: first, to: "env:DB", want: "(changes: 3)"},
 		{from: "env:DB", to: last, requireStandby: "true", want: "(changes: 3)"},
 	} {
 		environ["GATEWAY_POSTGRES_REQUIRE_STANDBY"] = step.requireStandby
@@ -114,4 +118,62 @@ func TestRegistryCopy_FailsIfSourceChanges(t *testing.T) {
 			}
 		})
 	})
+}
+
+func TestRegistryCopy_RefusesATargetWithOtherChanges(t *testing.T) {
+	from := "bolt://" + t.TempDir() + "/from"
+	withStorage(t, from, func(s changes.Storage) { changestest.Fill(t, s, 2) })
+
+	for n := 1; n <= 3; n++ {
+		to := "bolt://" + t.TempDir() + "/to"
+		var list []changes.Change
+		withStorage(t, to, func(s changes.Storage) { list = changestest.Fill(t, s, n) })
+		if got, ok := runRegistryCommand(t, nil, "copy", from, to); ok || !strings.Contains(got, "the target already has changes") {
+			t.Errorf("copying to a registry with %d other changes: got %q and success=%t, want a refusal", n, got, ok)
+		}
+		withStorage(t, to, func(s changes.Storage) { changestest.Want(t, s, list) })
+	}
+}
+
+func TestRegistryCopy_CopiesButFailsWhileAGatewayRuns(t *testing.T) {
+	from := pgtest.Start(t).URL()
+	var list []changes.Change
+	withStorage(t, from, func(s changes.Storage) { list = changestest.Fill(t, s, 2) })
+
+	for name, environ := range map[string]map[string]string{
+		"shared store":     {"GATEWAY_STORE": from},
+		"local store":      {"GATEWAY_STORE": "bolt://" + t.TempDir() + "/locks.db"},
+		"separate history": {"GATEWAY_STORE": "bolt://" + t.TempDir() + "/locks.db", "GATEWAY_AUDIT_HISTORY": redistest.Start(t).URL()},
+	} {
+		to := "bolt://" + t.TempDir() + "/registry.db"
+		g := clitest.StartGateway(t, maps.Clone(environ))
+		var got string
+		testkit.Eventually(t, name+": the copy fails", func() (ok bool) {
+			got, ok = runRegistryCommand(t, environ, "copy", from, to)
+			return !ok
+		})
+		clitest.WantTexts(t, got, "don't switch registries yet")
+		if name != "local store" {
+			clitest.WantTexts(t, got, build.Instance())
+		}
+		withStorage(t, to, func(s changes.Storage) { changestest.Want(t, s, list) })
+
+		last := list[len(list)-1].Position
+		late := changestest.After(last, 1)
+		list = append(list, late...)
+		withStorage(t, from, func(s changes.Storage) {
+			if err := s.Append(t.Context(), last, late); err != nil {
+				t.Fatal(err)
+			}
+		})
+
+		g.ShutDown()
+		if got, ok := runRegistryCommand(t, environ, "copy", from, to); !ok || strings.Contains(got, "warning") {
+			t.Errorf("%s: copying after a clean stop: got %q and success=%t, want success without a warning", name, got, ok)
+		}
+		withStorage(t, to, func(s changes.Storage) { changestest.Want(t, s, list) })
+	}
+
+	got, _ := runRegistryCommand(t, nil, "copy", from, "bolt://"+t.TempDir()+"/registry.db")
+	clitest.WantTexts(t, got, "can't tell whether the gateways have stopped", "copied")
 }
