@@ -73,3 +73,16 @@ func TestMaxBody_EndsAChunkedBodyAtTheLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestMaxBody_CoversVariantsOfAPattern(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startUpstream(t, func(http.ResponseWriter, *http.Request) {}))
+	g.setPolicy("routes: {/: {auth: off}, POST /comments: {auth: off, max_body: 4B}}")
+
+	for body, want := range map[string]int{"1234": http.StatusOK, "12345": http.StatusRequestEntityTooLarge} {
+		got := g.do(fmt.Sprintf("POST /Comments HTTP/1.1\r\nHost: api.test\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
+		if got.StatusCode != want {
+			t.Errorf("with %d bytes: got %d %s, want %d", len(body), got.StatusCode, got.body, want)
+		}
+	}
+}
