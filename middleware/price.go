@@ -81,6 +81,9 @@ func (p *Price) ChargeFor(r *Record, seen pricing.Response) pricing.Charge {
 	return p.Charge(seen)
 }
 
+// WarnOfTrailer logs a warning that the API sent the cost header as a trailer.
+func (p *Price) WarnOfTrailer(r *Record) { p.warn(r, costrule.InTrailer.Advice()) }
+
 // warn logs each warning at most once per minute.
 func (p *Price) warn(r *Record, warning string) {
 	if !p.isWarningDue(warning) {

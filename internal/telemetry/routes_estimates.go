@@ -11,7 +11,7 @@ func newEstimatesMetric(metrics promauto.Factory) *prometheus.CounterVec {
 	return metrics.NewCounterVec(prometheus.CounterOpts{
 		Name: "gateway_route_estimated_costs_total",
 		Help: "Requests billed at an estimated cost instead of one reported by the API, by route and reason: " +
-			"no_number, invalid_number, lowered_number, broken_off, timeout, too_many_abandoned, revocation or shutdown.",
+			"no_number, invalid_number, lowered_number, in_trailer, broken_off, timeout, too_many_abandoned, revocation or shutdown.",
 	}, []string{"route", "reason"})
 }
 

@@ -8,6 +8,7 @@ const (
 	NoNumber         Reason = "no_number"          // the body was complete but had none of the fields in cost_field
 	InvalidNumber    Reason = "invalid_number"     // a number was too large, or cost_header wasn't a number
 	LoweredNumber    Reason = "lowered_number"     // a later stream event reported less than was billed
+	InTrailer        Reason = "in_trailer"         // cost_header was declared as a trailer, which arrives after the charge
 	ClosedByAPI      Reason = "broken_off"         // the API closed the connection early
 	Timeout          Reason = "timeout"            // the route's timeout expired after the client disconnected
 	TooManyAbandoned Reason = "too_many_abandoned" // the client disconnected, and too many requests were already running without a client
@@ -27,6 +28,9 @@ func (r Reason) Advice() string {
 	case LoweredNumber:
 		return "a stream reported a total and then lowered it, and the higher total was billed; have the API send only actual totals, " +
 			"or offer customers a different endpoint"
+	case InTrailer:
+		return "the API put the cost header in a trailer, which isn't billed; have it send a header, or report the cost in the body " +
+			"and set cost_field"
 	case ClosedByAPI:
 		return "the API aborted a response; check the API's log and timeout settings"
 	case Timeout:
