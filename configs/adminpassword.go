@@ -26,7 +26,7 @@ func (v *validator) checkAdminPassword(s *Settings) {
 	case input.IsUnexpanded(text):
 		v.add(name, "is a variable or command that was not expanded, so anyone could guess it; use the output of: %s", passwordCommand)
 	case filepath.IsAbs(text) && exists(text):
-		v.add(name, "is a file's path, so anyone could guess it; to read the password from that file, set GATEWAY_ADMIN_PASSWORD_FILE instead")
+		v.add(name, "is a file path, so anyone could guess it; to read the password from that file, set GATEWAY_ADMIN_PASSWORD_FILE instead")
 	case strings.ContainsFunc(text, unicode.IsControl):
 		v.add(name, "has a line break or another control character; to accept several passwords, use GATEWAY_ADMIN_PASSWORD_FILE")
 	default:

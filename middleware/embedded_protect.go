@@ -63,8 +63,8 @@ func (p *protector) checkBefore(next fiber.Handler, guards []*prefixGuard) fiber
 	return func(host *fiber.Ctx) error { return p.check.pass(host, next) }
 }
 
-// watchEarlier wraps the middleware that app has so far. Any of it might answer a request itself, like a cache or a
-// file server, which only shows at run time.
+// watchEarlier wraps the middleware that app has so far. Any of it, like a cache or a file server, might respond
+// to a request itself, which can be detected only at run time.
 func (p *protector) watchEarlier(app *fiber.App) {
 	stackMu.Lock()
 	defer stackMu.Unlock()
@@ -97,14 +97,15 @@ func (p *protector) warnIfAnswered(next fiber.Handler) fiber.Handler {
 
 		markAnswered(host) // so that the middleware in front of next doesn't get the blame too
 		warn.Do(func() {
-			p.check.log().Warn("middleware that was added before Protect answered a request, so the policy didn't apply to it; "+
+			p.check.log().Warn("middleware that was added before Protect responded to a request, so the policy didn't apply to it; "+
 				"unless its responses are public, add it after Protect", "path", pathOf(sentPath(host)))
 		})
 		return nil
 	}
 }
 
-// unansweredKey is a Locals key that is set until it's known who answered a request that reached no checkpoint.
+// unansweredKey is a Locals key that stays set until it's known which handler responded to a request that reached no
+// checkpoint.
 type unansweredKey struct{}
 
 func markAnswered(host *fiber.Ctx) { host.Context().RemoveUserValue(unansweredKey{}) }

@@ -14,7 +14,7 @@ import (
 // stackMu keeps one gateway's handler from reading the host's routes while another wraps them.
 var stackMu sync.Mutex
 
-// handlerKind tells the gateway's handlers from each other and from the host's.
+// handlerKind distinguishes the gateway's handlers from each other and from the host's.
 type handlerKind int
 
 const (
@@ -116,7 +116,7 @@ func lastAtRoot(routes []*fiber.Route, kind handlerKind) (route, handler int) {
 }
 
 // wrapAfter replaces each of the host's handlers that follows the gateway's handler of the given kind. It passes wrap
-// the guards of earlier routes. Requests may be in progress, as long as none has passed the gateway's handler.
+// the guards of earlier routes. Requests may be in flight, as long as none has passed the gateway's handler.
 func wrapAfter(app *fiber.App, kind handlerKind, wrap func(fiber.Handler, []*prefixGuard) fiber.Handler) {
 	stackMu.Lock()
 	defer stackMu.Unlock()

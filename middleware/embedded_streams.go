@@ -53,7 +53,7 @@ func (g *guardedRequest) beginStream() {
 	host := g.host
 	s := &hostStream{request: g, conn: host.Conn(), isHijacked: host.Hijacked(), stopping: host.Done()}
 	switch body := host.Response.BodyStream().(type) {
-	case net.Conn: // from SetBodyStreamWriter
+	case net.Conn: // the pipe that SetBodyStreamWriter creates
 		s.pipe = body
 	case *io.PipeReader:
 		s.pipe = body

@@ -47,7 +47,7 @@ func (r release) compare(other release) int {
 	return cmp.Or(cmp.Compare(r.major, other.major), cmp.Compare(r.minor, other.minor))
 }
 
-// mayRunTogether reports whether two releases are the same or may be neighbors. The numbers don't show which release
+// mayRunTogether reports whether two releases are the same or may be consecutive. The numbers don't show which release
 // was the last of its major version, so any of them may be followed by the first release of the next.
 func mayRunTogether(oldest, newest release) bool {
 	if oldest.major == newest.major {

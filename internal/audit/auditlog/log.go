@@ -104,7 +104,7 @@ func (l *Log) AddAnonymous(e audit.Event, caller Caller) Destination {
 // write queues the entry's line. The queue counts and reports lost lines itself.
 func (l *Log) write(entry *audit.Entry) { l.queue.Add(entry.Line, priorityOf(entry.Class())) }
 
-// priorityOf ranks the classes for when space runs out. Routine events may also be held back to form a batch, so a
+// priorityOf determines which classes are dropped first. Routine events may also be held back to form a batch, so a
 // crash can lose more of them.
 func priorityOf(class audit.Class) logqueue.Priority {
 	switch class {

@@ -33,7 +33,7 @@ var (
 	knownURL = regexp.MustCompile(`^https?://|"jwks?_ur[il]\\?"`)
 	vault    = regexp.MustCompile(`^((/var)?/run/secrets/|arn:aws|vault:|(file|ssm):/[\w./-]+$|(secret|keyvault)ref:|@Microsoft\.KeyVault\(|<path:)`)
 
-	// otherVariable matches the forms that input.IsUnexpanded doesn't know: names with small letters or digits, and ERB tags.
+	// otherVariable matches the forms that input.IsUnexpanded doesn't know: names with lowercase letters or digits, and ERB tags.
 	otherVariable = regexp.MustCompile(`^(\$(env:)?\w+|%\w+%|<%=.*%>)$`)
 )
 

@@ -86,7 +86,7 @@ func addCookiePlaceholders(to *fasthttp.RequestHeader, sent []byte) {
 // removePlaceholders removes a name's placeholders from the cookies as the hooks received and left them. It keeps the
 // client's own empty cookies, or deleting one of those wouldn't count as a change.
 func removePlaceholders(name string, original, updated map[string][]string) {
-	const copies = 2 // of each placeholder
+	const copies = 2 // each placeholder appears twice
 	fromClient := max(0, countEmpty(name, original[name])-copies)
 	for _, cookies := range []map[string][]string{original, updated} {
 		extra := max(0, countEmpty(name, cookies[name])-fromClient)

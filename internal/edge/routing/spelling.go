@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Spelling describes how servers might read a path. It serves for prefixes that aren't in a Table, such as those of an
+// Spelling describes how servers might read a path. It's used for prefixes that aren't in a Table, such as those of an
 // app's guards.
 type Spelling struct {
 	// Canonical is the path as the most lenient server reads it: fully decoded, and without parameters or trailing dots.

@@ -64,7 +64,7 @@ func (c *candidates) displacedBy(r *Route) (patterns []*Route) {
 // hides reports whether the plain route r, which may be nil, takes precedence over the pattern.
 func (r *Route) hides(pattern *Route) bool { return r != nil && r.key.Beats(&pattern.key) }
 
-// lostField is a restriction that a route lacks, with the edit that settles it.
+// lostField is a restriction that a route lacks, with the edit that fixes it.
 type lostField struct{ field, advice string }
 
 // unmentioned returns the restrictions that the pattern sets itself, and that r neither has nor sets.

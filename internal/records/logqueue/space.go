@@ -76,7 +76,7 @@ func (q *Queue) lose(priority Priority) {
 	if loss.Lines == 0 {
 		loss.Since = time.Now()
 		if q.err == nil { // otherwise fail has already logged the outage
-			go q.logger().Warn(q.name+" is written too slowly: its least important lines are being dropped", "lines_lost_since_start", q.losses.total+1)
+			go q.logger().Warn(q.name+" can't keep up, so its least important lines are being dropped", "lines_lost_since_start", q.losses.total+1)
 		}
 	}
 

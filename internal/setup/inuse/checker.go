@@ -25,7 +25,7 @@ const (
 type Config struct {
 	Record  Record
 	Parts   Parts
-	Timeout time.Duration // for one attempt
+	Timeout time.Duration // time limit for one attempt
 	IsDown  func() bool   // reports whether the store is known to be failing, without contacting it
 	Logger  *slog.Logger
 }
@@ -55,7 +55,7 @@ func (c *Checker) repeat(ctx context.Context, err error) {
 	for {
 		for failures := 1; err != nil; failures++ {
 			if failures == warnAfter {
-				c.config.Logger.Warn("can't read or record in the store whether an audit history or a registry is in use; will retry", "error", err)
+				c.config.Logger.Warn("can't read or update the store's record of whether an audit history or a registry is in use; will retry", "error", err)
 			}
 			if !c.waitToRetry(ctx) {
 				return
@@ -108,7 +108,7 @@ func (c *Checker) sync(ctx context.Context) error {
 	return nil
 }
 
-// CatchUp checks the record now if the store hasn't answered before. It keeps a gateway from becoming ready between
+// CatchUp checks the record now if the store hasn't responded yet. It keeps a gateway from becoming ready between
 // the store's return and the next retry.
 func (c *Checker) CatchUp(ctx context.Context) {
 	if c != nil && len(c.config.Parts.Unset) > 0 && c.missing.Load() == nil {

@@ -4,7 +4,7 @@
 //
 // A serving gateway records in the lock store which of the two it uses. Only their names are stored, because a URL may
 // hold a password, and one server can have several URLs. A gateway that leaves one unset checks the record once, when
-// it starts or as soon as the store answers. A rollout that adds a setting therefore stops no running gateway.
+// it starts or as soon as the store responds. A rollout that adds a setting therefore stops no running gateway.
 //
 // Nothing removes a name, or one misconfigured gateway could lift the protection for all. To stop using a part, the
 // operator sets its variable to store or off, which skips the check.

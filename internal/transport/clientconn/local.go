@@ -6,7 +6,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// proxyHeaders are the headers by which common proxies reveal themselves.
+// proxyHeaders lists the headers that common proxies add.
 var proxyHeaders = []string{"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-Ip", "Forwarded", "Via"}
 
 // IsLocal reports whether a request came straight from this machine. A proxy on this machine may be serving any client,

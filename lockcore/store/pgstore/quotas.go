@@ -80,7 +80,7 @@ func (s *pgStore) runQuotas(calls []*store.Call) {
 	defer cancel()
 	if err := s.quotaPool.Transact(ctx, &b); err != nil {
 		s.lastQuotaFailure.Note()
-		s.log.Warn("can't count small quotas in the store, so they're approximate for now", "error", err)
+		s.log.Warn("can't count small quotas in the store, so they're temporarily approximate", "error", err)
 		for _, call := range calls {
 			call.Err = err
 		}

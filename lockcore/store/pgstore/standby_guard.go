@@ -1,7 +1,7 @@
 package pgstore
 
-// This file refuses acquires beside an asynchronous standby, which can be promoted without the latest leases. It's the
-// default, so it must not stop a gateway that is already serving: only a standby that was there at startup counts.
+// This file refuses acquires if there is an asynchronous standby, which can be promoted without the latest leases.
+// It's the default, so it must not stop a gateway that is already serving: only a standby present at startup counts.
 
 import (
 	"context"

@@ -45,7 +45,7 @@ const (
 func (s replicaState) waits() bool { return s == confirming || s == silent }
 
 const (
-	// avoidSlotFor is how long a primary's record moves to its second hash slot after Redis redirected the first.
+	// avoidSlotFor is how long a primary's record stays in its second hash slot after a redirect from the first.
 	avoidSlotFor = time.Minute
 
 	// watchedFor is how long after a check the gateway counts as watching the primary. It spans two probes, and is below
@@ -88,7 +88,7 @@ func (r *replication) watchedID() string {
 }
 
 // isCheckDue reports whether the next pipeline should carry a check. In the silent state every one does, so that its
-// errors can name the way out and so that taking it works immediately.
+// errors can include the remedy and so that the remedy works immediately.
 func (r *replication) isCheckDue() bool {
 	return !r.checked.IsWithin(checkInterval) || r.state() == silent
 }

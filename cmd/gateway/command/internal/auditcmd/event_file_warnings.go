@@ -75,7 +75,7 @@ func (d *droppedEvents) warnings() []string {
 	if d.count == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("Events are missing. The files say that a gateway dropped %s before %s UTC. For details, search them for dropped_events.",
+	return []string{fmt.Sprintf("Events are missing. The files report that a gateway dropped %s before %s UTC. For details, search them for dropped_events.",
 		humanize.Quantity(d.count, "event"), d.last.UTC().Format(time.DateTime))}
 }
 

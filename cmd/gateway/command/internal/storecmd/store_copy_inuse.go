@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// copyInUse copies the record of whether the gateways use a separate audit history or a registry. A move is when those
-// settings are most likely to be forgotten.
+// copyInUse copies the record of whether the gateways use a separate audit history or a registry. Those settings are
+// most likely to be forgotten during a move.
 func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) error {
 	source, _ := store.As[inuse.Record](from) // all our stores are Records
 	target, _ := store.As[inuse.Record](to)
