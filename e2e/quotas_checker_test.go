@@ -156,6 +156,16 @@ func (u *freeUser) order(route any, query string) harness.Request {
 	return harness.Get(fmt.Sprintf("/%v?%s", route, query)).With("X-Order", u.project.String()+" "+uuid.NewString())
 }
 
+// pickClient returns a random client and the request to send through it. The app always calls the API's free route, so
+// its guard must not charge another route's price.
+func (u *freeUser) pickClient(random *rand.Rand, request harness.Request) (*harness.Client, harness.Request) {
+	client := oneOf(random, u.clients...)
+	if client == u.guardClient {
+		request.Path = fmt.Sprint("/", freeRoute)
+	}
+	return client, request
+}
+
 // randomOrder returns a request that may fail at the API, cost less than it reserves, or never be forwarded.
 func (u *freeUser) randomOrder(random *rand.Rand) harness.Request {
 	query := fmt.Sprintf("status=%d&pause=%s&manner=%s&cost=%d", oneOf(random, 200, 200, 404, 500), oneOf(random, "0s", "0s", "20ms"),
@@ -209,11 +219,7 @@ func (f *freeTier) startClients(users ...*freeUser) (wait func()) {
 // untilUsedUp sends requests to random gateways until one responds with 402.
 func (f *freeTier) untilUsedUp(u *freeUser, random *rand.Rand, next func() harness.Request) {
 	for began := time.Now(); time.Since(began) < 2*harness.MaxWait; time.Sleep(time.Millisecond) {
-		client, request := oneOf(random, u.clients...), next()
-		if client == u.guardClient { // the guard would charge another route's price for the app's free call
-			request.Path = fmt.Sprint("/", freeRoute)
-		}
-
+		client, request := u.pickClient(random, next())
 		got, err := client.Send(request)
 		switch {
 		case got.Status == http.StatusPaymentRequired:
