@@ -26,7 +26,7 @@ func TestQueue_DropsLowerPrioritiesFirst(t *testing.T) {
 			q.Add(lineOf("l"), Low)
 		}
 		synctest.Wait()
-		if err := q.Err(); err != nil || log.Count("too slowly") != 1 {
+		if err := q.Err(); err != nil || log.Count("can't keep up") != 1 {
 			t.Errorf("after a flood of Low lines: got the error %v and the service log %s, want no error and one warning", err, log)
 		}
 
