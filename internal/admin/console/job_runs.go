@@ -36,7 +36,14 @@ func (c *Console) readRuns(ctx context.Context, data *jobData) []Run {
 		return nil
 	}
 
-	for _, run := range abandonedRuns(job, ev.Periods(), runs) {
+	leases := ev.Periods()
+	if isWatched { // a run that expired would be the job's last failure, so later leases are plain ones
+		leases = slices.DeleteFunc(leases, func(lease *ownership.Period) bool {
+			return job.LastFailure == nil || lease.Start.After(job.LastFailure.EndedAt)
+		})
+	}
+
+	for _, run := range abandonedRuns(job, leases, runs) {
 		run.Link = lockPath(job.Project, job.Name) + "?until=" + run.EndedAt.UTC().Format(time.RFC3339Nano)
 		runs = append(runs, run)
 	}

@@ -34,6 +34,7 @@ func TestJob_ListsRunsWhoseWorkersDied(t *testing.T) {
 
 	last := minutesAgo(20)
 	f.logLease("acquire", "killed-last", last, 0)
+	f.logLease("acquire", "plain-lease", minutesAgo(10), 0)
 	f.jobs = jobRows{{
 		Project: f.project, Name: "report", State: jobs.Failed,
 		LastFailure: &jobs.Run{Worker: "killed-last", StartedAt: last, EndedAt: last.Add(45 * time.Second), Reason: "no result was reported"},
@@ -43,7 +44,7 @@ func TestJob_ListsRunsWhoseWorkersDied(t *testing.T) {
 		"failed</span> no result was reported", ">45 s<", "killed-last",
 		"failed</span> <timeout>", ">1 min 0 s<", "late",
 		"failed</span> no result was reported", ">40 s<", "killed-first",
-		"!30 s<", "!standby")
+		"!30 s<", "!standby", "!plain-lease")
 }
 
 func TestJob_ListsADeadWorkersRunThatTheHistoryLacks(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/records/keys"
 )
@@ -29,6 +30,16 @@ func TestSearch_FindsLocksInAnyCase(t *testing.T) {
 	f.want("/?q=Invoice-Sync", http.StatusOK, "ignoring case", "cron-1", "cron-2")
 	f.wantOrder("/?q=nightly", "ignoring case", "cron-3", "!cron-1")
 	f.wantOrder("/?q=invoice", "cron-1", "!cron-2", "!ignoring case")
+}
+
+func TestSearch_OpensAnExactMatchDespiteLocksInAnotherCase(t *testing.T) {
+	f := newFixture(t)
+	f.acquire("report-cache", "cron-1")
+	f.jobs = jobRows{{Project: f.project, Name: "Report"}}
+
+	if got, want := f.do(http.MethodGet, "/?q=Report", "").Header().Get("Location"), display.JobPath(f.project, "Report"); got != want {
+		t.Errorf("searching for Report leads to %q, want %q", got, want)
+	}
 }
 
 func TestSearch_FindsALowercaseLockOnAnotherPage(t *testing.T) {
@@ -52,15 +63,15 @@ func TestSearch_IdentifiesSignedKeys(t *testing.T) {
 		err   error
 		want  string
 	}{
-		{name: "a key in use", owner: used, want: used.KeyID},
-		{name: "an expired key", err: &auth.Refusal{Expired: &used}, want: used.KeyID},
-		{name: "another project's key with that id", owner: auth.Principal{Project: blog, KeyID: used.KeyID}, want: blog.String()},
-		{name: "a key without an id", owner: auth.Principal{Project: shop}, want: shop.String()},
-		{name: "a forged key", err: &auth.Refusal{ClaimedProject: shop}, want: mask.Name(key)},
+		{name: "a key in use", owner: used, want: "/?q=cron%26co"},
+		{name: "an expired key", err: &auth.Refusal{Expired: &used}, want: "/?q=cron%26co"},
+		{name: "another project's key with that id", owner: auth.Principal{Project: blog, KeyID: used.KeyID}, want: "/projects/" + blog.String()},
+		{name: "a key without an id", owner: auth.Principal{Project: shop}, want: "/projects/" + shop.String()},
+		{name: "a forged key", err: &auth.Refusal{ClaimedProject: shop}, want: "/?q=" + url.QueryEscape(mask.Name(key))},
 	} {
 		f.console.Verify = func(string) (auth.Principal, error) { return c.owner, c.err }
-		if got, want := f.submit(key), "/?q="+url.QueryEscape(c.want); got != want {
-			t.Errorf("searching for %s leads to %q, want %q", c.name, got, want)
+		if got := f.submit(key); got != c.want {
+			t.Errorf("searching for %s leads to %q, want %q", c.name, got, c.want)
 		}
 	}
 }
@@ -71,11 +82,12 @@ func TestSearch_OpensThePathOfAURL(t *testing.T) {
 	f.send(1, e)
 
 	for text, want := range map[string]string{
-		"https://api.example/orders/7":                            "/traffic?path=%2Forders%2F7",
-		"GET http://localhost:8080/orders?page=2#top":             "/traffic?path=%2Forders",
-		"https://api.example/orders?api_key=0123456789abcdef0123": "/traffic?path=%2Forders",
-		"https://api.example":                                     "/traffic?path=%2F",
-		"https://logs.example/search?request_id=" + e.RequestID:   "/requests/" + e.RequestID,
+		"https://api.example/orders/7":                                 "/traffic?path=%2Forders%2F7",
+		"GET http://localhost:8080/orders?page=2#top":                  "/traffic?path=%2Forders",
+		"https://api.example/orders?api_key=0123456789abcdef0123":      "/traffic?path=%2Forders",
+		"https://api.example/x;token=" + uuid.NewString() + "?a=1&b=2": "/traffic?path=%2Fx",
+		"https://api.example":                                          "/traffic?path=%2F",
+		"https://logs.example/search?request_id=" + e.RequestID:        "/requests/" + e.RequestID,
 	} {
 		if got := f.do(http.MethodGet, f.submit(text), "").Header().Get("Location"); got != want {
 			t.Errorf("searching for %q leads to %q, want %q", text, got, want)

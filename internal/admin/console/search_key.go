@@ -3,19 +3,21 @@ package console
 import (
 	"context"
 	"errors"
+	"net/url"
 	"slices"
 
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
-// idOfKey returns the id to search for instead of a pasted key, or "" if text isn't a key that the gateway recognizes.
-// If the key list doesn't have the key, as with an unused signed key or a user's token, that is its project's id.
-func (c *Console) idOfKey(ctx context.Context, text string) string {
+// pathOfKey returns the path of a search for a pasted key's id, or "" if text isn't a key that the gateway recognizes.
+// If the key list doesn't have the key, as with an unused signed key or a user's token, it returns its project's path.
+func (c *Console) pathOfKey(ctx context.Context, text, searchPath string) string {
 	if owner, isIssued := c.Registry.Principal([]byte(text)); isIssued {
-		return owner.KeyID
+		return searchPath + "?q=" + url.QueryEscape(owner.KeyID)
 	}
 
 	owner := c.ownerOf(text)
@@ -25,9 +27,9 @@ func (c *Console) idOfKey(ctx context.Context, text string) string {
 
 	isSameKey := func(row KeyRow) bool { return row.KeyID == owner.KeyID && row.ProjectID == owner.Project }
 	if owner.KeyID != "" && slices.ContainsFunc(c.findKeys(ctx, owner.KeyID).Rows, isSameKey) {
-		return mask.Name(owner.KeyID)
+		return searchPath + "?q=" + url.QueryEscape(mask.Name(owner.KeyID))
 	}
-	return owner.Project.String()
+	return display.ProjectPath(owner.Project)
 }
 
 // ownerOf returns the owner of an issued, adopted or signed key, even an expired one. It returns the zero Principal for

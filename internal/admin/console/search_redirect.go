@@ -25,12 +25,18 @@ func (d *searchData) mayLackLocks() bool {
 // other results or part of the search failed, because a redirect would hide that from the user.
 func (d *searchData) onlyMatch() string {
 	f := &d.Found
+	locks := slices.Concat(d.Rows, d.Done)
+	matches := d.matches()
+	if d.IgnoresCase { // these locks are only suggestions
+		matches -= len(locks)
+		locks = nil
+	}
+
 	hasFailed := d.mayLackLocks() || cmp.Or(f.Keys.Problem, f.Jobs.Problem, f.Requests.Problem) != nil
-	if d.Search == "" || hasFailed || d.matches() != 1 {
+	if d.Search == "" || hasFailed || matches != 1 {
 		return ""
 	}
 
-	locks := slices.Concat(d.Rows, d.Done)
 	switch {
 	case len(f.Projects) == 1 && strings.EqualFold(f.Projects[0].Name, d.Search):
 		return display.ProjectPath(f.Projects[0].ID)

@@ -32,8 +32,8 @@ func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	query := url.Values{"q": {cmp.Or(c.idOfKey(r.Context(), text), mask.Name(text))}}
-	http.Redirect(w, r, root(r)+"/?"+query.Encode(), http.StatusSeeOther) //nolint:gosec // a local path with an encoded query
+	path := cmp.Or(c.pathOfKey(r.Context(), text, "/"), "/?q="+url.QueryEscape(mask.Name(text)))
+	http.Redirect(w, r, root(r)+path, http.StatusSeeOther) //nolint:gosec // a local path with an encoded query
 }
 
 // submitFilters is like submitSearch, for the form on the Audit page.
