@@ -66,11 +66,7 @@ func (r *Route) keepPrice(literal, bare *Route) {
 
 	r.PricedAs = literal
 	r.Unbilled = literal.Unbilled
-	r.Cost = literal.Cost
-	r.HasCost = literal.HasCost
-	r.CostHeader = literal.CostHeader
-	r.CostField = literal.CostField
-	r.CostFrom = literal.CostFrom
+	r.TakeCost(&literal.Effective)
 }
 
 // keepCredentials narrows r's auth to the credentials that both routes admit.
