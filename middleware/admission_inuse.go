@@ -16,7 +16,7 @@ func (a *Admission) checkInUse(r *Record) error {
 	if len(missing) == 0 || r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() {
 		return nil
 	}
-	return lacking(missing[0])
+	return missingSettingProblem(missing[0])
 }
 
 // unlessRegistryIsMissing returns err, the reason for refusing a lock request's caller. If the gateway lacks the
@@ -24,12 +24,12 @@ func (a *Admission) checkInUse(r *Record) error {
 // gives up its lock instead of retrying at another gateway.
 func (a *Admission) unlessRegistryIsMissing(err error) error {
 	if slices.Contains(a.InUse.Missing(), inuse.Registry) {
-		return lacking(inuse.Registry)
+		return missingSettingProblem(inuse.Registry)
 	}
 	return err
 }
 
-func lacking(part inuse.Part) *Problem {
+func missingSettingProblem(part inuse.Part) *Problem {
 	return &Problem{
 		Status: fasthttp.StatusServiceUnavailable, Code: CodeUnavailable, Outcome: "not_applied",
 		Text: "This gateway refused the request because it was started without " + part.Variable + ", which gateways on its store have used. " +

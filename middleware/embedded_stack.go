@@ -103,7 +103,8 @@ func firstEndpoint(app *fiber.App) *fiber.Route {
 
 func isRoot(route *fiber.Route) bool { return route.Path == "/" || route.Path == "/*" }
 
-// lastAtRoot returns the position of the last handler of the given kind that sees all paths. route is -1 if there is none.
+// lastAtRoot returns the position of the last handler of the given kind that runs for every path.
+// If there is no such handler, the route index is -1.
 func lastAtRoot(routes []*fiber.Route, kind handlerKind) (route, handler int) {
 	for i, r := range slices.Backward(routes) {
 		for j, h := range slices.Backward(r.Handlers) {

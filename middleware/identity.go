@@ -23,7 +23,7 @@ const (
 	HeaderSuspended   = "X-Volcano-Project-Suspended"  // "true" for a suspended project, otherwise absent
 	HeaderPlan        = "X-Volcano-Plan"               // the project's plan, if it has one and the policy has send_plan: true
 
-	HeaderFenceExpires = "X-Volcano-Fence-Expires" // when the lease in HeaderFence expires
+	HeaderFenceExpires = "X-Volcano-Fence-Expires" // expiry time of the lease in HeaderFence
 )
 
 // AppendIdentity appends the header lines that tell the API what the gateway has verified: the caller, its lease and

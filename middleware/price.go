@@ -23,7 +23,7 @@ type Price struct {
 	foundTerms       atomic.Uint32 // bitmask of the terms in sum that any response has contained; see pricing.Search.FoundTerms
 
 	mu       sync.Mutex
-	warnedIn map[string]int64 // when each warning was last logged, in minutes since the Unix epoch
+	warnedIn map[string]int64 // time that each warning was last logged, in minutes since the Unix epoch
 }
 
 // NewPrice returns nil for a route whose requests are free.

@@ -92,7 +92,7 @@ func (w Window) isRouteMinute() bool {
 }
 
 // RequestsPerMinute returns the route's per-minute request limit for projects on the given plan, or 0 if there is none.
-// Pass "" for a project without a plan. from is the prefix of the route that sets the limit and owns its counter.
+// It also returns the prefix of the route that sets the limit and owns its counter. Pass "" for a project without a plan.
 func (r *Route) RequestsPerMinute(plan string) (limit int64, from string) {
 	if !r.IsLimited() {
 		return 0, ""

@@ -50,8 +50,8 @@ func (u *usage) admits(priority Priority) bool {
 // Loss describes the lines that were dropped since the last report.
 type Loss struct {
 	Lines int64
-	Low   int64     // how many of the lines were Low
-	Since time.Time // when the first one was dropped
+	Low   int64     // number of those lines with Low priority
+	Since time.Time // time of the first loss
 }
 
 // ReportLosses makes the queue record lost lines in the log itself, as soon as the log can be written. The format

@@ -17,7 +17,9 @@ func IsLocal(c *fasthttp.RequestCtx) bool {
 	if !peer.IsLoopback() && !isUnixSocket && peer != addressOf(c.LocalAddr()) {
 		return false
 	}
-	if string(c.Request.Header.Protocol()) == "HTTP/1.0" { // by default, nginx adds no header but uses this version
+
+	// By default, nginx adds no proxy headers, but it forwards requests as HTTP/1.0.
+	if string(c.Request.Header.Protocol()) == "HTTP/1.0" {
 		return false
 	}
 	return !slices.ContainsFunc(proxyHeaders, func(name string) bool { return len(c.Request.Header.Peek(name)) > 0 })

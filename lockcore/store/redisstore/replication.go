@@ -58,9 +58,9 @@ const (
 type replication struct {
 	latest      atomic.Value  // the replicaState from the last successful check
 	id          atomic.Value  // the replication ID from that check, as a string
-	checked     wait.LastTime // when a check last succeeded
-	redirected  wait.LastTime // when Redis last redirected a check to another node
-	forbidsWait atomic.Bool   // Redis refused the last WAIT command
+	checked     wait.LastTime // time of the last successful check
+	redirected  wait.LastTime // time of the last check that Redis redirected to another node
+	forbidsWait atomic.Bool   // true if Redis refused the last WAIT command
 }
 
 // replicationAt returns what is known about the primary at addr, which is empty outside a cluster.
@@ -78,7 +78,7 @@ func (r *replication) state() replicaState {
 	return state
 }
 
-// watchedID returns the replication ID of the server that the gateway has been watching, or "" if there is none.
+// watchedID returns the replication ID from the last successful check, or "" if that check wasn't recent.
 func (r *replication) watchedID() string {
 	if !r.checked.IsWithin(watchedFor) {
 		return ""
