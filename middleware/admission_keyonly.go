@@ -2,7 +2,7 @@ package middleware
 
 import (
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // keyOnlyUse records how the route's key_only setting affected a request's credential lookup.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 

@@ -16,10 +16,10 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/telemetry"
 )

@@ -21,7 +21,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/transport/clientconn"

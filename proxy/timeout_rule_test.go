@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/transport/upstream"
 	"github.com/project-locks/gateway/middleware"
 )

@@ -15,7 +15,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/middleware"
 )
 

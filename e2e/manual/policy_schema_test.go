@@ -13,8 +13,8 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // printedSchema returns a function that validates a policy against the output of `gateway policy schema`.

@@ -7,9 +7,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 func TestStrictestPolicy_WorksAsDocumented(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // workloadPod holds the parts of a pod that must be consistent with each other and with the policy.

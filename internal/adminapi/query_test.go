@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 func TestParseQuery_RejectsUnknownAndMalformedParameters(t *testing.T) {

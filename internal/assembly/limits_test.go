@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/api"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // exampleOf returns the name that policy explain uses for a field of Limits, and a valid JSON value for the field. The

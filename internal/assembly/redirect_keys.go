@@ -5,9 +5,9 @@ import (
 	"sync"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/autotls"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // routeKeyCheck wraps the redirect listener's handler, and refuses requests that carry a key in their route's key_header

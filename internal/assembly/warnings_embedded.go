@@ -1,8 +1,8 @@
 package assembly
 
 import (
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/headerrules"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/jobs"

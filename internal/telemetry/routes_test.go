@@ -14,8 +14,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/audit/streamend"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // reloadable is a Routes whose policy a test can replace.

@@ -9,7 +9,7 @@ import (
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // maxEditedPolicy is the size in bytes of the largest policy file that a page will parse.

@@ -3,8 +3,8 @@ package status
 import (
 	"testing"
 
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // The /audit response body is a plain array of events, so metadata goes in headers.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/endpoint"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/audit/history"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // busy is a history that takes pageTime to return a page of forwarded requests. If the query limits the scan, a page

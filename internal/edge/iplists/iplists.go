@@ -6,7 +6,7 @@ import (
 	"net/netip"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // Lists holds the IP lists that apply to a request. Any of them may be nil.

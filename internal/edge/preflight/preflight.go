@@ -7,8 +7,8 @@ package preflight
 import (
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/browser"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 

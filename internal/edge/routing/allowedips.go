@@ -1,6 +1,6 @@
 package routing
 
-import "github.com/project-locks/gateway/configs/policy"
+import "github.com/project-locks/gateway/internal/policy"
 
 // hasOtherIPs reports whether the receiver admits any IP address that b refuses.
 func (a *access) hasOtherIPs(b *access) bool {

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // Routes that share an upstream host can reach the same paths on it. For example, if the public route /v1 strips its

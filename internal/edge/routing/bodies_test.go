@@ -3,7 +3,7 @@ package routing
 import (
 	"testing"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 func TestBodies_VariantsOfAPatternGetItsLimit(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // guardedBy returns the route for a request that belongs to r, but that the API might take for a request of bare, as it

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // forms maps each auth setting to the callers it admits, one letter per caller:

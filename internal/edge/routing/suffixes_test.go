@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // treatment describes how a request like "GET /a" is admitted, priced, limited and forwarded.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // tableOf builds a table from routes, a YAML flow mapping without its outer braces. API stands for the default upstream's

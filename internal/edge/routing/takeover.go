@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/text/humanize"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 func TestTerms_MethodOrPathVariantsCannotEvadeRateLimit(t *testing.T) {

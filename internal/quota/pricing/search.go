@@ -3,7 +3,7 @@ package pricing
 import (
 	"bytes"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // fieldScanner finds the numeric values of one JSON field in a body that arrives in chunks.

@@ -3,7 +3,7 @@ package pricing
 import (
 	"cmp"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/quota/costrule"
 )
 

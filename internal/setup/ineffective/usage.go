@@ -1,7 +1,7 @@
 package ineffective
 
 import (
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 

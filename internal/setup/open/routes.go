@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // CheckRoutes returns an error if a gateway with these settings can't serve p's routes.

@@ -15,8 +15,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/internal/projectlookup"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/internal/text/spelling"
 )

@@ -7,9 +7,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/text/spelling"
 )

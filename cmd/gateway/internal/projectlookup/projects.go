@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/directstore"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/internal/storage/storeerr"

@@ -17,10 +17,10 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/adminclient"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 

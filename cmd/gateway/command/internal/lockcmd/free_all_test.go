@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/projectlookup"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 func TestProjectFlag_AcceptsANameIfThePolicyIsReadable(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/devdata"
 	"github.com/project-locks/gateway/cmd/gateway/internal/projectlookup"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/text/spelling"

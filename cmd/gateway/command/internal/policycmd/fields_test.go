@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 // routeField describes how one route field should behave in each component that handles routes.

@@ -15,10 +15,10 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/middleware"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 type schemaNode = map[string]any

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/directstore"
 	"github.com/project-locks/gateway/cmd/gateway/internal/serverenv"
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/registry/changes"
 )

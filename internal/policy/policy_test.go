@@ -131,7 +131,7 @@ func TestProject_DoesNotAllocate(t *testing.T) {
 }
 
 func TestExamplePolicy(t *testing.T) {
-	policy, err := Read("../policy.example.yaml")
+	policy, err := Read("../../configs/policy.example.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

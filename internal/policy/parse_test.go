@@ -140,7 +140,7 @@ func BenchmarkParse(b *testing.B) {
 }
 
 func FuzzParse(f *testing.F) {
-	example, err := os.ReadFile("../policy.example.yaml")
+	example, err := os.ReadFile("../../configs/policy.example.yaml")
 	if err != nil {
 		f.Fatal(err)
 	}
