@@ -7,10 +7,10 @@ import (
 	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/edge/preflight"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/describe"
+	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 

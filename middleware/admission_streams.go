@@ -7,10 +7,10 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/describe"
-	"github.com/project-locks/gateway/internal/edge/routekey"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/describe"
+	"github.com/project-locks/gateway/internal/policy/routekey"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 // RecheckInterval is how often an open stream is checked against the current keys and policy.

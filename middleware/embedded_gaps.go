@@ -6,7 +6,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 // A guard on a prefix, as in app.Use("/members", guard), is meant for every later handler that serves such a path. But

@@ -4,9 +4,9 @@ import (
 	"cmp"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/describe"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/describe"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 // hostRoutes holds the routes of one version of the policy, for the host's own handlers. A reload replaces it.

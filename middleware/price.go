@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/routing"
-	"github.com/project-locks/gateway/internal/quota/costrule"
+	"github.com/project-locks/gateway/internal/policy/costrule"
+	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/quota/pricing"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )

@@ -14,8 +14,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/middleware"
 )
 

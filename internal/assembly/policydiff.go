@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/policy"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // maxLoggedChanges caps the changes logged per reload in each category: limits, revoked keys, IP lists and routes.

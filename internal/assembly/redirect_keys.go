@@ -6,8 +6,8 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/autotls"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 // routeKeyCheck wraps the redirect listener's handler, and refuses requests that carry a key in their route's key_header

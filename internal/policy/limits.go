@@ -7,7 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // This file warns about limits that don't work as intended once inheritance is taken into account.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 func TestUnlimited_MeansTheMaximumOfEveryLimit(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 	"github.com/project-locks/gateway/internal/transport/upstream"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/internal/edge/origins"
+	"github.com/project-locks/gateway/internal/policy/origins"
 )
 
 const anyOrigin = "*"

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // scope is a route or group that has limits in a plan or in the default section.

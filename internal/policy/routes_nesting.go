@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // plainRoutes holds the non-pattern routes, keyed by lowercase prefix.

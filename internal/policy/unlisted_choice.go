@@ -3,7 +3,7 @@ package policy
 import (
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // coverage is how much of a project's API traffic is limited.

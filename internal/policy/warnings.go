@@ -3,7 +3,7 @@ package policy
 import (
 	"slices"
 
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // Warnings returns problems that should be fixed but don't make the file invalid. Each gives the line, the effect and the fix.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/lru"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 	"github.com/project-locks/gateway/ratelimit"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 	"github.com/project-locks/gateway/internal/quota/creditbucket"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
 func TestLevelCounts_LimitCallerBucketsPerProject(t *testing.T) {

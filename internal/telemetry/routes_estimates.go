@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/project-locks/gateway/internal/quota/costrule"
+	"github.com/project-locks/gateway/internal/policy/costrule"
 )
 
 func newEstimatesMetric(metrics promauto.Factory) *prometheus.CounterVec {

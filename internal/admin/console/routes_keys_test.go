@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 func TestRoutes_ShowHowClientsSendKeys(t *testing.T) {

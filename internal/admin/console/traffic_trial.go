@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/audit/report"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // TrialForm is the form for a dry run of a limit against recorded traffic.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // The wildcards. They can't collide with a real segment, because any segment with a brace becomes anyID.

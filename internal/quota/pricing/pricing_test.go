@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/internal/quota/costrule"
+	"github.com/project-locks/gateway/internal/policy/costrule"
 )
 
 var (

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/quota/costrule"
+	"github.com/project-locks/gateway/internal/policy/costrule"
 )
 
 const limit = 1_000_000_000

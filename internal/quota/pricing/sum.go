@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/project-locks/gateway/internal/policy"
-	"github.com/project-locks/gateway/internal/quota/costrule"
+	"github.com/project-locks/gateway/internal/policy/costrule"
 )
 
 // Search extracts the cost_field values from a body that arrives in chunks. It isn't safe for concurrent use.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 // Hooks returns warnings about mismatches between p and the embedding program's hooks. The filters argument holds the

@@ -3,7 +3,7 @@ package ineffective
 import (
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // registry warns about routes that are shadowed by the registry endpoints.

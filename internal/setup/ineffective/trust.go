@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 

@@ -2,7 +2,7 @@ package ineffective
 
 import (
 	"github.com/project-locks/gateway/internal/policy"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // UsageInMemory returns the warnings that apply to p when usage is kept only in memory.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 // CheckRoutes returns an error if a gateway with these settings can't serve p's routes.

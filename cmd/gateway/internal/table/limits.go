@@ -1,6 +1,6 @@
 package table
 
-import "github.com/project-locks/gateway/internal/quota/limitdef"
+import "github.com/project-locks/gateway/internal/policy/limitdef"
 
 // LimitFormat formats limit values. A limit set to "unlimited" is stored as its maximum value. Terminal output shows
 // "unlimited", while scripts get the number.

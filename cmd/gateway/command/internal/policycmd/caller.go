@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/projectlookup"
 	"github.com/project-locks/gateway/cmd/gateway/internal/serverenv"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/internal/projectlookup"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/iplists"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/iplists"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/text/humanize"
 )

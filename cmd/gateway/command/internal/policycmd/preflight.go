@@ -8,11 +8,11 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/edge/preflight"
-	"github.com/project-locks/gateway/internal/edge/routekey"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/describe"
+	"github.com/project-locks/gateway/internal/policy/routekey"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 // explainPreflights prints how CORS preflights are handled. The plain argument is an OPTIONS request without preflight headers.

@@ -15,11 +15,11 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/describe"
-	"github.com/project-locks/gateway/internal/edge/routekey"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/describe"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
+	"github.com/project-locks/gateway/internal/policy/routekey"
+	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/middleware"
 )

@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/input"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // limitsInWords replaces the field names in the limits_hit cell with plain words. Usage data records every rate limit

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 

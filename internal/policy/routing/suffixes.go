@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // Rails treats /users.json as /users in another format, while other servers treat it as an unrelated path. A stem is a

@@ -9,8 +9,8 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/preflight"
-	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 	"github.com/project-locks/gateway/internal/transport/upstream"
 )
 

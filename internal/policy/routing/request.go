@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // Request holds the attributes that determine a request's route. If the policy has no patterns, only Path and

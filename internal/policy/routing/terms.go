@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
 // terms holds the costs, limits and other checks that apply to a route's requests. A client must not be able to evade

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // lockByPosition returns the route's lock with segment numbers in place of wildcard names, as in job:{1}. Names can't

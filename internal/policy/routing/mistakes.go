@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // maxMistakes is the maximum number of mistakes that Check reports.

@@ -3,7 +3,7 @@ package routing
 import (
 	"slices"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // candidates holds the routes that a path might match, for any method and any reading of the path. A reading is one way

@@ -10,7 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/preflight"
-	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/policy/routing"
 )
 
 // Has records whether a request carries the X-Volcano-Fence and Upgrade headers, to avoid looking them up again.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // Patterns are matched against the path that the client sends. A client can therefore bypass them if strip_prefix or a

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
 // patternTree indexes a policy's patterns, or its plain routes, by path segment.
