@@ -22,7 +22,7 @@ import (
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
-	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )

@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/locks/lockkey"
 	"github.com/project-locks/gateway/internal/policy/routekey"
+	"github.com/project-locks/gateway/internal/protocol/lockkey"
 )
 
 var colonWildcard = regexp.MustCompile(`\B:\w+`) // matches the :id in ":id" and "job::id", but not in "job:id"

@@ -8,8 +8,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/credential/mask"
-	"github.com/project-locks/gateway/internal/locks/mark"
-	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/protocol/mark"
+	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"

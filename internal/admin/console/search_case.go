@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/locks/lockkey"
+	"github.com/project-locks/gateway/internal/protocol/lockkey"
 	"github.com/project-locks/gateway/lockcore"
 )
 

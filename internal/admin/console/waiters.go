@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
 )

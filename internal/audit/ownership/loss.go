@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 	"github.com/project-locks/gateway/internal/credential/mask"
-	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/lockcore"
 )
 

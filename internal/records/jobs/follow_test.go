@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/project-locks/gateway/internal/locks/mark"
+	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/middleware"

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/project-locks/gateway/internal/locks/mark"
+	"github.com/project-locks/gateway/internal/protocol/mark"
 )
 
 // runningJobs returns jobs named job-0000, job-0001 and so on, and a store that holds their locks and marks.

@@ -3,8 +3,8 @@ package redisstore
 import (
 	"fmt"
 
-	"github.com/project-locks/gateway/internal/locks/mark"
-	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/protocol/mark"
+	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"

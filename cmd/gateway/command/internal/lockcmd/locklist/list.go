@@ -14,8 +14,8 @@ import (
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
-	"github.com/project-locks/gateway/internal/locks/mark"
-	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/protocol/mark"
+	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 

@@ -24,7 +24,7 @@ import (
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/lockcmd/subprocess"
-	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/protocol/slots"
 )
 
 // scenario is a conformance scenario, as described in clients/conformance/README.md. Request headers aren't checked

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/project-locks/gateway/internal/locks/mark"
-	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/protocol/mark"
+	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/middleware"
