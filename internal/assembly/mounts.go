@@ -2,8 +2,8 @@ package assembly
 
 import (
 	"github.com/project-locks/gateway/internal/health"
-	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/internal/setup/open"
+	"github.com/project-locks/gateway/internal/setup/reload"
 )
 
 func (g *Gateway) watchMounts() {

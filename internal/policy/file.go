@@ -4,7 +4,7 @@ import (
 	"log/slog"
 	"sync/atomic"
 
-	"github.com/project-locks/gateway/internal/reload"
+	"github.com/project-locks/gateway/internal/setup/reload"
 )
 
 // File holds the current policy and reloads it whenever the file changes, until Close is called. All methods are safe

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/reload"
+	"github.com/project-locks/gateway/internal/setup/reload"
 )
 
 func acceptAll(*Policy) error { return nil }

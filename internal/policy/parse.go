@@ -9,8 +9,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/setup/reload"
 )
 
 // maxMessages is the maximum number of errors to report, and also the maximum number of warnings. A file in the wrong

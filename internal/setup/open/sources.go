@@ -5,7 +5,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/policy"
-	"github.com/project-locks/gateway/internal/reload"
+	"github.com/project-locks/gateway/internal/setup/reload"
 )
 
 // Sources returns the files that a gateway reloads when they change.

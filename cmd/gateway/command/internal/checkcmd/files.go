@@ -11,9 +11,9 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/systemd"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/setup/open"
+	"github.com/project-locks/gateway/internal/setup/reload"
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 )
 
