@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
 )
 
 func openPair(t *testing.T, pair certtest.Pair) (c *Certificate, certFile, keyFile string) {

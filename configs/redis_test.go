@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
 )
 
 func TestRedis_ReadsTLSFilesInEveryTextEncoding(t *testing.T) {

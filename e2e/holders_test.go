@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // In these tests, holders behave like the official clients: they renew when a third of the TTL has passed, and abort

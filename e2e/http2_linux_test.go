@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/h2test"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 func TestHTTP2_WithAutomaticCertificates(t *testing.T) {

@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 var levelsSeed = flag.Uint64("levels-seed", 1, "random seed for the limits and streams in TestLevels_AdmitTheirLimitAndNoMore")

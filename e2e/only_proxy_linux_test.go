@@ -21,11 +21,11 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // These tests need Linux, where every address in 127.0.0.0/8 is local. The balancer connects from 127.0.0.1.

@@ -15,10 +15,10 @@ import (
 
 	"golang.org/x/net/dns/dnsmessage"
 
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 const domain = "api.example.test"

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // This file contains the part of the billing checker that compares the API's tally with small quotas. Its scenarios are in

@@ -18,13 +18,13 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 const regionsPage = "../docs/regions.md"

@@ -20,7 +20,7 @@ import (
 	meter "github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // replyCutter is a relay that forwards every request but drops some replies by closing the connection.

@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 func TestUsage_SurvivesRestartsAndStoreCopies(t *testing.T) {

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 

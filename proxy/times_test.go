@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // These tests check only a lower bound for each phase of a request. The phases add up to the total duration, so the

@@ -13,7 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // quotaPolicies holds a small quota, and one that is just too large to be tracked as a total in Redis. No

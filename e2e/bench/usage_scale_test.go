@@ -25,10 +25,10 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore/store/pgstore"
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // TestScale_UsageOfManyCallers uses a Redis that hides its 30 MB memory limit and would evict leases if

@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // balancerConfig selects the load balancer in front of the gateways.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/project-locks/gateway/e2e/internal/history"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 var floodSize = flag.Int("flood", 100_000, "number of requests in the redis-small/flood fault")

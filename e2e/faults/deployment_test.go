@@ -14,8 +14,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 const (

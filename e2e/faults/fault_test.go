@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/e2e/internal/history"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // loss is the data that a fault can make the store lose.

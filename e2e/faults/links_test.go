@@ -10,8 +10,8 @@ import (
 
 	"github.com/project-locks/gateway/e2e/internal/history"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 const (

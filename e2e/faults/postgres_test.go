@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // postgres is a primary and its synchronous standby. The fields are named for the servers' initial roles.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 const shortPause = 1500 * time.Millisecond

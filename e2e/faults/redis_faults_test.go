@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 var (

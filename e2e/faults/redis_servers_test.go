@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // shard is the set of Redis servers that hold the main project. The fields are named for the servers' initial roles.

@@ -22,8 +22,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/wait"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // The "api" setup has API customers instead of lock clients, and its only checker is a statusChecker. Most faults last

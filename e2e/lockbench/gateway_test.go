@@ -14,7 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // behind returns a contender that puts the store behind gateways with these settings. By default they write the audit log,

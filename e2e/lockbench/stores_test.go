@@ -10,7 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // lockStore is a store for gateways. Like etcd, each writes every change to disk before it responds.

@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // manifest holds the fields that the tests check, for all resource kinds.

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 const locksOnlyPage = "../../docs/locks-only.md"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 func TestReadme_MiddlewareBillsEverythingOnSIGTERM(t *testing.T) {

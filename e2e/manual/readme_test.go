@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // makeRun starts the same gateway as `make run`. The log may not exist yet, so grep needs -s. Otherwise its error message

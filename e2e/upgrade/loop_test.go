@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // A forwarding loop stops after ten passes in total, so each release has to count the other's marks.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 func TestEmbedded_WarnsAboutHTTPSSettings(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 func TestGuard_GatewaysShareWindowsAndSmallQuotas(t *testing.T) {

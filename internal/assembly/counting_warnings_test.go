@@ -17,9 +17,9 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/ratelimit"
 	"github.com/project-locks/gateway/stores"
 )

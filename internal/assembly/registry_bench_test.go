@@ -23,7 +23,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/internal/registry/changes/changestest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/stores"
 )
 

@@ -22,7 +22,7 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/stores"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // BoltURL returns the URL of an empty local store.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // ruleCase is one case from testdata/cases.json. It refills a bucket, checks whether the bucket has enough credits, and

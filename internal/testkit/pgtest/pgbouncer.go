@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // bouncerConfig sets server_round_robin, so that a client's transactions really run in different sessions.

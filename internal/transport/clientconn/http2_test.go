@@ -18,8 +18,8 @@ import (
 	"golang.org/x/net/http2"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 	"github.com/project-locks/gateway/internal/transport/h2"
 )

@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // unconfirmed runs an operation, unblocks its WAIT command, and checks that it fails because no replica confirmed it.

@@ -8,9 +8,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 func wantRemoteAcquire(t *testing.T, s *Store, when string, want error) {

@@ -10,11 +10,11 @@ import (
 
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/shardtest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // startOrphan starts a replica whose primary is down.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 func TestOpen_RejectsInvalidURLWithoutQuotingIt(t *testing.T) {

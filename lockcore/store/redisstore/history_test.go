@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // longTimeoutKeeper opens histories whose round-trip and Close timeouts are long enough for a busy machine.

@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )

@@ -8,11 +8,11 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // useLocks acquires and releases count new locks in a project, sending each operation to a random gateway.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // This test isn't parallel because it counts the process's goroutines.

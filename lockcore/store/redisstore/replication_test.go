@@ -15,8 +15,8 @@ import (
 
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // replicasWithInfo is replicas.lua with the reply to INFO in ARGV[2] and the time in ARGV[3].

@@ -11,9 +11,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisrecords"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 const scannedProjects = 2500 // three pages

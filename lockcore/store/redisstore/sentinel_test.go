@@ -14,9 +14,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // startSteadySentinels starts sentinels that don't fail over when a busy machine delays the primary.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/internal/health"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // If another instance serves the requests, nothing is logged, so the advice is the only way to find the cause.

@@ -15,8 +15,8 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/systemd"
-	"github.com/project-locks/gateway/configs/certtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 func TestCheck_RequiresACurrentlyValidCertificate(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
-	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // rateLimitTerminal returns a terminal for checking a gateway that has an upstream and uses url as its rate limit store.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
 )
 
 func TestStatus_ReportsInvalidFilesUntilFixed(t *testing.T) {

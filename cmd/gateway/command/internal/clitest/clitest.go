@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
 )
 
 // Printed runs a command and returns its stdout and stderr, with single spaces between words.

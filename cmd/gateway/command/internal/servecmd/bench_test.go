@@ -21,7 +21,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/setup/build"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // withStorage opens the registry at url, creating it if necessary, and passes it to use.

@@ -23,8 +23,8 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/middleware"
 )
 

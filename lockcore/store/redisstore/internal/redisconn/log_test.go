@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 func TestOpen_ReconnectsWhileStderrIsBlocked(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/certtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // startTLS starts a server that requires a client certificate. The server's certificate is valid for gateway.example

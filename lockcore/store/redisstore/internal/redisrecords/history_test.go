@@ -15,8 +15,8 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 func TestHistory_FollowsFailoverInCluster(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // usageBatch returns a batch of new projects, each with one request, two credits and the given number of callers.

@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 // BenchmarkUsage_ManyCallers reports the percentage of a core that Redis needs to record usage for 3,000 projects with

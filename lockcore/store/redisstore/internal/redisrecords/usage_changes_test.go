@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 func TestChanges_BalancesFromLogMatchFullScan(t *testing.T) {
