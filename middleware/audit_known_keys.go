@@ -16,7 +16,7 @@ import (
 
 // hasKnownKey reports whether the request's credential is a known key. This excludes the anon key, which is public, and
 // platform tokens without a project, which anyone can make up.
-func (r *Record) hasKnownKey() bool { return r.ProjectID != "" && r.Kind != auth.Anon }
+func (r *Record) hasKnownKey() bool { return r.ProjectID != "" && !r.hasAnonKey() }
 
 // tracksRefusal reports whether r is the kind of refusal that gets a higher logging limit if its API key is known. That
 // covers the gateway's own 400, 401 and 403 responses, but only in strict mode or with GATEWAY_AUDIT_FORWARDED=all.
@@ -47,6 +47,6 @@ func (a *Admission) identifyRefusedKey(c *fasthttp.RequestCtx, r *Record) {
 	}
 	if err == nil && principal.Kind != auth.Anon && principal.Kind != auth.Platform {
 		r.setPrincipal(principal)
-		r.plan = a.Policy().Project(principal.Project).Plan
+		r.Plan = a.Policy().Project(principal.Project).Plan
 	}
 }

@@ -49,10 +49,10 @@ func TestEndEvent_HasSameDestinationAsTheRequestEvent(t *testing.T) {
 	const sent = 2 * cappedLines
 	const some = cappedLines + 1 // the cap, plus the summary line
 	var (
-		success = &Record{Status: 200, Caller: streamingCustomer}
-		fenced  = &Record{Status: 200, Caller: streamingCustomer, Has: Headers{Fence: true}}
-		begun   = &Record{Status: 200, Caller: streamingCustomer, firstLine: firstLine{audit: &Audit{}}}
-		refused = &Record{Status: 404, Caller: streamingCustomer}
+		success = &Record{Event: audit.Event{Status: 200}, Caller: streamingCustomer}
+		fenced  = &Record{Event: audit.Event{Status: 200}, Caller: streamingCustomer, Has: Headers{Fence: true}}
+		begun   = &Record{Event: audit.Event{Status: 200}, Caller: streamingCustomer, firstLine: firstLine{audit: &Audit{}}}
+		refused = &Record{Event: audit.Event{Status: 404}, Caller: streamingCustomer}
 
 		byAPI       = streamend.End{By: "api", Total: time.Second, IsComplete: true}
 		byClient    = streamend.End{By: "client", Total: time.Millisecond}
@@ -71,7 +71,7 @@ func TestEndEvent_HasSameDestinationAsTheRequestEvent(t *testing.T) {
 		"all":                                {configs.AuditAll, success, byAPI, 0, sent, sent},
 		"all, cut off immediately":           {configs.AuditAll, success, byClient, 0, sent, sent},
 		"all, by the policy":                 {configs.AuditAll, success, byPolicy, 0, sent, sent},
-		"all, without a credential":          {configs.AuditAll, &Record{Status: 200}, byAPI, 0, sent, cappedLines},
+		"all, without a credential":          {configs.AuditAll, &Record{Event: audit.Event{Status: 200}}, byAPI, 0, sent, cappedLines},
 		"all, interrupted":                   {configs.AuditAll, success, interrupted, 0, some, some},
 		"all, interrupted with a cost":       {configs.AuditAll, success, interrupted, 5, sent, sent},
 		"all, cut off by a shutdown":         {configs.AuditAll, success, cutOff, 0, sent, sent},
@@ -101,7 +101,7 @@ func TestEndEvent_HasSameDestinationAsTheRequestEvent(t *testing.T) {
 
 func TestEndEvent_HasEndedByOnlyForStreams(t *testing.T) {
 	const headers = time.Second
-	record := &Record{Status: 200, Caller: streamingCustomer, Duration: headers}
+	record := &Record{Event: audit.Event{Status: 200}, Caller: streamingCustomer, Duration: headers}
 	for name, c := range map[string]struct {
 		total         time.Duration
 		sent, credits int64
@@ -126,8 +126,8 @@ func TestEndEvent_HasEndedByOnlyForStreams(t *testing.T) {
 func TestEndEvent_IsDatedAtStreamEndAndOmitsRequestMeasurements(t *testing.T) {
 	before := time.Now()
 	record := &Record{
-		Status: 200, Caller: streamingCustomer, Time: before.Add(-3 * time.Hour), Duration: time.Second, upstreamTime: time.Second,
-		QuotaUsed: 1, QuotaLimit: 9, LockKey: "job", Fence: 7,
+		Event:  audit.Event{Status: 200, Time: before.Add(-3 * time.Hour), QuotaUsed: 1, QuotaLimit: 9, LockKey: "job", FencingToken: 7},
+		Caller: streamingCustomer, Duration: time.Second, upstreamTime: time.Second,
 	}
 	e := endStreams(t, configs.AuditAll, 1, record, streamend.End{By: "client", Total: 3 * time.Hour}, 0).history[1]
 

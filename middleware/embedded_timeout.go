@@ -41,7 +41,7 @@ func (g *guardedRequest) recordTimeout() {
 	if g.record.Code == "" {
 		g.request.SetStatusCode(fiber.StatusGatewayTimeout)
 		g.record.Code = CodeUpstreamTimeout
-		g.record.reason = fmt.Sprintf("the app's timeout ended the request with status %d", g.host.LastTimeoutErrorResponse().StatusCode())
+		g.record.Reason = fmt.Sprintf("the app's timeout ended the request with status %d", g.host.LastTimeoutErrorResponse().StatusCode())
 	}
 }
 

@@ -64,7 +64,7 @@ func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, CodeInterna
 // setHookError records that a hook ended the request.
 func (r *Record) setHookError(byHook *hooks.Error) {
 	r.Code = codeOf(byHook)
-	r.reason = humanize.Truncate(mask.Tokens(byHook.Reason), maxAuditedReason)
+	r.Reason = humanize.Truncate(mask.Tokens(byHook.Reason), maxAuditedReason)
 	r.trafficInfo.errorText = cmp.Or(byHook.Summary, byHook.Text)
 	r.trafficInfo.isByHook = true
 }

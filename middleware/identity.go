@@ -31,8 +31,8 @@ const (
 func (r *Record) AppendIdentity(b []byte, sendsPlan bool) []byte {
 	b = r.appendCaller(b, sendsPlan)
 	if !r.FencedUntil.IsZero() {
-		b = appendHeader(b, HeaderFence, r.LockKey+"="+strconv.FormatInt(r.Fence, 10))
-		b = appendHeader(b, HeaderFenceExpires, r.ExpiresAt)
+		b = appendHeader(b, HeaderFence, r.LockKey+"="+strconv.FormatInt(r.FencingToken, 10))
+		b = appendHeader(b, HeaderFenceExpires, string(r.ExpiresAt))
 	}
 	return appendHeader(b, HeaderRequestID, r.RequestID)
 }

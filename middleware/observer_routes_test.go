@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
@@ -13,7 +14,7 @@ func reportForwarded(routes *telemetry.Routes) func() {
 	requests := telemetry.NewRequests()
 	requests.AttachRoutes(routes)
 
-	r := &Record{Operation: telemetry.Forward, Status: 200, Route: "/v2/orders", Upstream: "orders.internal:8080", Duration: time.Second}
+	r := &Record{Event: audit.Event{Operation: telemetry.Forward, Status: 200, Route: "/v2/orders", Upstream: "orders.internal:8080"}, Duration: time.Second}
 	r.SetTimes(0, time.Millisecond)
 	return func() {
 		r.requests = requests
