@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/caarlos0/env/v10"
+	"github.com/coreos/go-systemd/v22/journal"
 
-	"github.com/project-locks/gateway/cmd/gateway/internal/systemd"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/records/logqueue"
 )
@@ -35,7 +35,7 @@ func (p Program) RunProcess(hooks Hooks) int {
 
 	e := Env{Program: p, Hooks: hooks, Environ: env.ToMap(os.Environ()), Stdin: os.Stdin, Stdout: os.Stdout}
 	e.Stderr = e.wrappedAt(stderr, table.Width(os.Stderr))
-	e.StderrIsJournal = systemd.IsJournal(os.Stderr, e.Environ["JOURNAL_STREAM"])
+	e.StderrIsJournal, _ = journal.StderrIsJournalStream() // false if JOURNAL_STREAM is malformed
 	e.StderrIsTerminal = table.IsTerminal(os.Stderr)
 	return p.Execute(ctx, e, os.Args[1:])
 }

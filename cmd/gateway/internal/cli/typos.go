@@ -3,7 +3,7 @@ package cli
 import (
 	"strings"
 
-	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/agnivade/levenshtein"
 )
 
 // closestCommand returns the command or command group that the user probably meant, or "" if none is close.
@@ -11,7 +11,7 @@ func (p Program) closestCommand(args []string) (name string) {
 	closest := 3 // fewest typos so far; a command with 3 or more is never suggested
 	for _, c := range p.Commands {
 		typed := strings.Join(args[:min(len(args), len(strings.Fields(c.Name)))], " ")
-		typos := input.Distance(typed, c.Name)
+		typos := levenshtein.ComputeDistance(typed, c.Name)
 		isSimilar := typos < closest && typos <= len(typed)/2
 		isOwnGroup := c.Name == args[0] // don't suggest "locks" for "locks shwo"
 		if c.Summary != "" && isSimilar && !isOwnGroup {

@@ -1,10 +1,10 @@
 package devcmd
 
 import (
-	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
+
+	"github.com/moby/sys/atomicwriter"
 
 	"github.com/project-locks/gateway/internal/text/shell"
 )
@@ -60,16 +60,7 @@ func (e devEnv) write(data, system string) (usage string, err error) {
 }
 
 func (e devEnv) writeFor(s devShell, data string) (usage string, err error) {
-	file, err := os.CreateTemp(data, "env-*") // created with mode 0600
-	if err != nil {
-		return "", err
-	}
-
-	_, err = fmt.Fprintf(file, s.script, s.quote(e.url), s.quote(e.key), s.quote(e.admin), s.quote(e.programFolder))
-	if err = errors.Join(err, file.Close()); err != nil {
-		return "", err
-	}
-
 	path := filepath.Join(data, s.file)
-	return fmt.Sprintf(s.usage, s.quote(path), s.quote(e.programName)), os.Rename(file.Name(), path)
+	script := fmt.Appendf(nil, s.script, s.quote(e.url), s.quote(e.key), s.quote(e.admin), s.quote(e.programFolder))
+	return fmt.Sprintf(s.usage, s.quote(path), s.quote(e.programName)), atomicwriter.WriteFile(path, script, 0o600)
 }

@@ -28,10 +28,10 @@ func serve(ctx context.Context, env cli.Env, args []string) error {
 
 	settings, err := serverenv.ServingSettings(env, env.Environ)
 	if err == nil {
-		err = Run(ctx, env, settings, func(Server) { notifyReady(env) })
+		err = Run(ctx, env, settings, func(Server) { notifyReady() })
 	}
 	if err != nil {
-		notifyFailure(env, err)
+		notifyFailure(err)
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 
 func TestServe_NotifiesSystemdOfReadinessOrStartupError(t *testing.T) {
 	t.Chdir(t.TempDir()) // an absolute path would be too long for a socket
+	t.Setenv("NOTIFY_SOCKET", "notify")
 	systemd, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "notify"})
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +28,7 @@ func TestServe_NotifiesSystemdOfReadinessOrStartupError(t *testing.T) {
 		return string(message[:max(n, 0)])
 	}
 	env := cli.Env{Stdout: io.Discard, Stderr: io.Discard, Environ: map[string]string{
-		"NOTIFY_SOCKET": "notify", "GATEWAY_JWT_SECRET": strings.Repeat("secret", 8), "GATEWAY_ADDR": "127.0.0.1:0",
+		"GATEWAY_JWT_SECRET": strings.Repeat("secret", 8), "GATEWAY_ADDR": "127.0.0.1:0",
 		"GATEWAY_STORE": "bolt://locks.db",
 	}}
 
@@ -38,7 +39,7 @@ func TestServe_NotifiesSystemdOfReadinessOrStartupError(t *testing.T) {
 	}
 
 	invalid := env
-	invalid.Environ = map[string]string{"NOTIFY_SOCKET": "notify"}
+	invalid.Environ = map[string]string{}
 	for i := range 100 {
 		invalid.Environ[fmt.Sprint("GATEWAY_WRONG_", i)] = "x"
 	}

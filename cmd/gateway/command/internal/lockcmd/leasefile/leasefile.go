@@ -12,7 +12,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"syscall"
+
+	"github.com/moby/sys/atomicwriter"
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/internal/setup/input"
@@ -45,8 +46,7 @@ func Read(path string) (lease locks.Detached, err error) {
 }
 
 func readSmall(path string) ([]byte, error) {
-	// Accept only a regular file. Write later replaces whatever is at path, which would destroy a device or a link such
-	// as /dev/stdout.
+	// Write refuses a device or a link such as /dev/stdout, so report that before the lock is acquired.
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s isn't a regular file: specify one, like deploy.lease", path)
 	}
@@ -61,11 +61,11 @@ func readSmall(path string) ([]byte, error) {
 
 // CheckWritable returns an error if Write is likely to fail for path.
 func CheckWritable(path string) error {
-	file, err := createBeside(path)
+	file, err := os.CreateTemp(filepath.Dir(path), ".lease-*")
 	if err != nil {
-		return err
+		return fmt.Errorf("can't save the lease to %s: %w", path, errors.Unwrap(err))
 	}
-	return cmp.Or(file.Close(), os.Remove(file.Name()))
+	return cmp.Or(file.Sync(), file.Close(), os.Remove(file.Name()))
 }
 
 // Write saves a lease. It replaces the file atomically and waits until it's on disk.
@@ -75,39 +75,10 @@ func Write(path string, lease locks.Detached) error {
 		return err
 	}
 
-	file, err := createBeside(path)
-	if err != nil {
-		return err
-	}
-
-	_, err = file.Write(append(text, '\n'))
-	if err = cmp.Or(err, syncIfSupported(file), file.Close()); err == nil {
-		err = os.Rename(file.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(file.Name())
-		return fmt.Errorf("can't save the lease: %w", err)
+	if err := atomicwriter.WriteFile(path, append(text, '\n'), 0o600); err != nil {
+		return fmt.Errorf("can't save the lease to %s: %w", path, err)
 	}
 
 	disk.Flush(path)
 	return nil
-}
-
-// syncIfSupported syncs a file if its file system supports syncing. Any other error means that the write failed, and
-// Close may not report it again.
-func syncIfSupported(file *os.File) error {
-	err := file.Sync()
-	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) {
-		return nil
-	}
-	return err
-}
-
-// createBeside creates a private temporary file in the same directory as path.
-func createBeside(path string) (*os.File, error) {
-	file, err := os.CreateTemp(filepath.Dir(path), ".lease-*")
-	if err != nil {
-		return nil, fmt.Errorf("can't save the lease to %s: %w", path, errors.Unwrap(err))
-	}
-	return file, nil
 }

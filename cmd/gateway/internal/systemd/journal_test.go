@@ -4,29 +4,9 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"os"
-	"os/exec"
 	"strings"
 	"testing"
 )
-
-func TestIsJournal_RequiresExactJournalStreamMatch(t *testing.T) {
-	file, err := os.Open("doc.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer file.Close() //nolint:errcheck // opened read-only
-	own, err := exec.CommandContext(t.Context(), "stat", "--printf=%d:%i", "doc.go").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for stream, want := range map[string]bool{string(own): true, string(own) + "0": false, "": false} {
-		if got := IsJournal(file, stream); got != want {
-			t.Errorf("the file %s with JOURNAL_STREAM=%s: got %t, want %t", own, stream, got, want)
-		}
-	}
-}
 
 func TestJournal_PrefixesWarningsAndErrorsWithPriority(t *testing.T) {
 	withoutTime := func(_ []string, a slog.Attr) slog.Attr {
