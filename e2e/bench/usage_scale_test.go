@@ -42,6 +42,7 @@ func TestScale_UsageOfManyCallers(t *testing.T) {
 		"GATEWAY_STORE": "redis://" + relay.HideLimit(t, redis.Addr), "GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_PROXY_AUTH": "optional",
 		"GATEWAY_AUDIT_FORWARDED": "errors", // measure usage alone
 		"GATEWAY_UPSTREAM":        "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address, "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
+		"GATEWAY_REDIS_REQUIRE_PERSISTENCE": "false",
 	}
 	gateways := []*harness.Gateway{harness.Start(t, s), harness.Start(t, s)}
 	var keys []string
