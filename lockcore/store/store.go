@@ -9,9 +9,6 @@
 // declare that it does; otherwise the gateway warns about that limit. [LimitKeeper] does the same for limits with other
 // periods. A type that wraps a store must implement [Wrapper] so that the gateway can find the store's history and
 // metrics.
-//
-// This package also provides components that stores share: a [Batcher] that groups concurrent calls, a [CircuitBreaker]
-// for outages, and a [DenyCache] for over-quota projects.
 package store
 
 import (

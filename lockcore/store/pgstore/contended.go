@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -31,7 +32,7 @@ func (s *pgStore) decideBlocked(ctx context.Context, charge ratelimit.Charge, co
 }
 
 // runContended processes a contended-lane batch. All of its calls belong to one project.
-func (s *pgStore) runContended(calls []*store.Call, grow store.Grow) {
+func (s *pgStore) runContended(calls []*batcher.Call, grow batcher.Grow) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
 	defer cancel()
 

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
@@ -31,8 +32,8 @@ func lockRow(t *testing.T, db pgtest.Database, project uuid.UUID) (end func()) {
 	return leaveOpen(t, db, fmt.Sprintf("SELECT FROM projects WHERE id = '%s' FOR UPDATE", project))
 }
 
-func newCall(project uuid.UUID) *store.Call {
-	return &store.Call{Charge: ratelimit.Charge{Project: project}, Command: acquire(uuid.NewString(), me)}
+func newCall(project uuid.UUID) *batcher.Call {
+	return &batcher.Call{Charge: ratelimit.Charge{Project: project}, Command: acquire(uuid.NewString(), me)}
 }
 
 // longRowWait is a query that finds sessions that have waited for a row lock much longer than the fast lane would.
@@ -70,7 +71,7 @@ func testSessionIsWaitedForOnlyOnce(t *testing.T, db pgtest.Database) {
 	// Pretend that the open session has blocked one project for all of maxContendedWait.
 	ctx, cancel := context.WithTimeout(t.Context(), g.timeout) // every transaction needs a deadline
 	defer cancel()
-	g.decideUnblocked(ctx, []*store.Call{newCall(first)})
+	g.decideUnblocked(ctx, []*batcher.Call{newCall(first)})
 	for _, id := range g.blockers.firstSeen.Keys() {
 		g.blockers.firstSeen.Add(id, time.Now().Add(-g.maxContendedWait()))
 	}
@@ -85,8 +86,8 @@ func testSessionIsWaitedForOnlyOnce(t *testing.T, db pgtest.Database) {
 	}
 
 	// The slow lane prefers any project that this session isn't blocking.
-	busy := &store.Call{Charge: ratelimit.Charge{Project: uuid.New()}, Err: errBlocked}
-	calls := []*store.Call{{Charge: ratelimit.Charge{Project: second}, Err: errBlocked}, busy}
+	busy := &batcher.Call{Charge: ratelimit.Charge{Project: uuid.New()}, Err: errBlocked}
+	calls := []*batcher.Call{{Charge: ratelimit.Charge{Project: second}, Err: errBlocked}, busy}
 	for range 20 {
 		if g.oneBlockedProject(calls)[0] != busy {
 			t.Fatal("the slow lane waits for the session, want it to wait for the other project")
@@ -141,7 +142,7 @@ func testDistantBatchDoesntGrow(t *testing.T, db pgtest.Database) {
 	g := startDistant(t, db)
 	db.Exec(t, slowLocking)
 
-	g.run([]*store.Call{newCall(uuid.New())}, func(func(*store.Call) bool) []*store.Call {
+	g.run([]*batcher.Call{newCall(uuid.New())}, func(func(*batcher.Call) bool) []*batcher.Call {
 		t.Error("the batch asked for more calls, which would keep its rows locked for another round trip")
 		return nil
 	})

@@ -3,13 +3,13 @@ package pgstore
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/telemetry/metric"
-	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // Batches returns batch statistics summed over all lanes.
-func (s *pgStore) Batches() (all store.BatchStats) {
-	for _, lane := range []*store.Batcher{s.fast, s.slow, s.contended} {
+func (s *pgStore) Batches() (all batcher.Stats) {
+	for _, lane := range []*batcher.Batcher{s.fast, s.slow, s.contended} {
 		stats := lane.Stats()
 		all.Batches += stats.Batches
 		all.Calls += stats.Calls

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/project-locks/gateway/internal/quota/ratestore"
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -61,7 +62,7 @@ func (s *pgStore) CountQuotas(project uuid.UUID, quotas []ratelimit.Total) (rate
 }
 
 // runQuotas counts a batch in one transaction and one round trip.
-func (s *pgStore) runQuotas(calls []*store.Call) {
+func (s *pgStore) runQuotas(calls []*batcher.Call) {
 	var floors columns
 	for _, call := range calls {
 		for _, total := range call.Charge.Totals.Quotas {
@@ -87,7 +88,7 @@ func (s *pgStore) runQuotas(calls []*store.Call) {
 	}
 }
 
-func queueTake(b *pgx.Batch, call *store.Call) {
+func queueTake(b *pgx.Batch, call *batcher.Call) {
 	var rows columns
 	for _, total := range call.Charge.Totals.Quotas {
 		rows.add(call.Charge.Project, total.Name, total.Start, total.Amount, total.Max)

@@ -7,9 +7,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
@@ -61,9 +61,9 @@ func testWindowsOnAFullDisk(t *testing.T, db pgtest.Database) {
 
 	t.Log("no space for any write to the table")
 	db.Exec(t, `CREATE TRIGGER no_write BEFORE INSERT ON gateway_locks.windows EXECUTE FUNCTION public.no_room()`)
-	visitor := &store.Call{Charge: windowCharge(project, me)}
-	worker := &store.Call{Charge: ratelimit.Charge{Project: project}, Command: acquire("key", me)}
-	g.run([]*store.Call{visitor, worker}, func(func(*store.Call) bool) []*store.Call { return nil })
+	visitor := &batcher.Call{Charge: windowCharge(project, me)}
+	worker := &batcher.Call{Charge: ratelimit.Charge{Project: project}, Command: acquire("key", me)}
+	g.run([]*batcher.Call{visitor, worker}, func(func(*batcher.Call) bool) []*batcher.Call { return nil })
 	must(t, errors.Join(visitor.Err, worker.Err))
 	if got := worker.Decision.Lease.Verdict; got != lockcore.Granted {
 		t.Fatalf("in the visitor's transaction, the worker got %v, want the lock", got)

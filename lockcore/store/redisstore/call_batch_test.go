@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -52,9 +53,9 @@ func TestBatch_RetriesRejectedPollsTogether(t *testing.T) {
 			t.Parallel()
 			server := redistest.Start(t)
 			s := openAt(t, onlyLockScripts(server), timeout, t.Output())
-			s.run([]*store.Call{firstPoll(project, "held", 0)})
+			s.run([]*batcher.Call{firstPoll(project, "held", 0)})
 
-			batch := make([]*store.Call, maxGroupSize)
+			batch := make([]*batcher.Call, maxGroupSize)
 			for i := range batch {
 				batch[i] = firstPoll(project, []string{"held", "free"}[i%2], i+1)
 			}
@@ -82,9 +83,9 @@ func TestBatch_RetriesRejectedAcquiresForManySlotsTogether(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	s, project := openAt(t, onlyLockScripts(server), timeout, t.Output()), uuid.New()
-	s.run([]*store.Call{firstPoll(project, "other", 0)}) // loads the script
+	s.run([]*batcher.Call{firstPoll(project, "other", 0)}) // loads the script
 
-	batch := make([]*store.Call, maxGroupSize)
+	batch := make([]*batcher.Call, maxGroupSize)
 	for i := range batch {
 		batch[i] = firstPoll(project, "a", i+1)
 		batch[i].Command.Slots = maxCheapSlots + 1
@@ -103,13 +104,13 @@ func TestBatch_FullServerFailsOnlyAcquiresThatCouldGetASlot(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
 	s, project := openWithStoppedClock(t, server.URL(), Single, timeout), uuid.New()
-	slotPoll := func(worker, slots int) *store.Call {
+	slotPoll := func(worker, slots int) *batcher.Call {
 		call := firstPoll(project, "a", worker)
 		call.Command.Slots = slots
 		return call
 	}
 	holder, leave := slotPoll(1, 1), slotPoll(2, 2)
-	s.run([]*store.Call{holder})
+	s.run([]*batcher.Call{holder})
 	leave.Command.Op = lockcore.Release
 
 	// These two acquires don't wait.
@@ -120,11 +121,11 @@ func TestBatch_FullServerFailsOnlyAcquiresThatCouldGetASlot(t *testing.T) {
 
 	forFreeSlot, forHeldSlot := slotPoll(4, 2), slotPoll(5, 1)
 	do(t, server, "config set maxmemory 1")
-	s.run([]*store.Call{forFreeSlot, forHeldSlot, leave, newcomer, repeated})
+	s.run([]*batcher.Call{forFreeSlot, forHeldSlot, leave, newcomer, repeated})
 
 	for _, test := range []struct {
 		name string
-		call *store.Call
+		call *batcher.Call
 		want error
 	}{
 		{name: "poll for a free slot", call: forFreeSlot, want: store.ErrFull},

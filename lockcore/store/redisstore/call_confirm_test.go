@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
@@ -23,7 +24,7 @@ func (w *worker) unconfirmed(t *testing.T, s *Store, op lockcore.Op, primary *re
 	wantUnconfirmed(t, s, w.call(op), primary)
 }
 
-func wantUnconfirmed(t *testing.T, s *Store, call *store.Call, primary *redistest.Server) {
+func wantUnconfirmed(t *testing.T, s *Store, call *batcher.Call, primary *redistest.Server) {
 	t.Helper()
 	result, client := make(chan error, 1), primary.Client(t)
 	go func() { _, err := s.Decide(t.Context(), call.Charge, call.Command); result <- err }()

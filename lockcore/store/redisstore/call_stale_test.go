@@ -9,6 +9,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -33,8 +34,8 @@ func TestCheckStale_RetriesOnlyIfEnoughTimeIsLeft(t *testing.T) {
 					time.AfterFunc(row.checkTime, func() { result <- nil })
 				}()
 
-				call := new(store.Call)
-				stale := &attempt{Cmd: redis.NewCmdResult(nil, errStale), calls: []*store.Call{call}, watcher: w, failure: errStale}
+				call := new(batcher.Call)
+				stale := &attempt{Cmd: redis.NewCmdResult(nil, errStale), calls: []*batcher.Call{call}, watcher: w, failure: errStale}
 
 				ctx, cancel := context.WithTimeout(t.Context(), timeout)
 				defer cancel()

@@ -16,6 +16,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/wait/deadline"
 	"github.com/project-locks/gateway/lockcore"
@@ -126,7 +127,7 @@ func (c *caller) recovers() {
 // calls with an unknown outcome, each of which may be applied at most once.
 func (c *caller) applied(client redis.UniversalClient) int64 {
 	c.t.Helper()
-	quota := keys(&store.Call{Charge: ratelimit.Charge{Project: c.project}})[0]
+	quota := keys(&batcher.Call{Charge: ratelimit.Charge{Project: c.project}})[0]
 	record, err := client.Get(context.Background(), quota).Result()
 	if errors.Is(err, redis.Nil) {
 		record, err = ":0", nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -43,10 +44,10 @@ func TestCallers_AreBoundedAndCountedOnAFullServer(t *testing.T) {
 	const fill = "for i = 1, ARGV[1] do redis.call('HSET', KEYS[1], i, '1') end return 0"
 	must(t, client.WithTimeout(time.Minute).Eval(t.Context(), fill, []string{key}, ratelimit.MaxCallers-2).Err())
 	must(t, client.ConfigSet(t.Context(), "maxmemory", "1").Err())
-	last := &store.Call{Charge: ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: storetest.Other, CallerLimit: 5}}
-	tooMany := &store.Call{Charge: last.Charge}
+	last := &batcher.Call{Charge: ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: storetest.Other, CallerLimit: 5}}
+	tooMany := &batcher.Call{Charge: last.Charge}
 	tooMany.Charge.Caller = uuid.New()
-	if s.run([]*store.Call{last, tooMany}); last.Decision.Quota.CallerUsed != 1 || tooMany.Decision.Quota.CallerUsed != 0 {
+	if s.run([]*batcher.Call{last, tooMany}); last.Decision.Quota.CallerUsed != 1 || tooMany.Decision.Quota.CallerUsed != 0 {
 		t.Fatalf("two new callers in one script run: got %+v and %+v, want only the first caller to be counted", last, tooMany)
 	}
 	expect(uuid.New(), 0)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
@@ -54,10 +54,10 @@ func BenchmarkCount(b *testing.B) {
 func countRepeatedly(b *testing.B, s *Store, charge ratelimit.Charge, callers, runs int) {
 	charge.Project = uuid.New()
 	charge.Counter = ratelimit.Requests
-	batch := make([]*store.Call, callers)
+	batch := make([]*batcher.Call, callers)
 	for i := range batch {
 		charge.Caller = uuid.New()
-		batch[i] = &store.Call{Charge: charge}
+		batch[i] = &batcher.Call{Charge: charge}
 	}
 
 	for range runs {

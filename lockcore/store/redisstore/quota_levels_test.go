@@ -10,9 +10,9 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/internal/quota/creditbucket"
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
@@ -114,7 +114,7 @@ func testLevelsTogether(c customer) {
 		charge.Totals.Quotas = append(charge.Totals.Quotas, shareOf(twoPermits, 1), shareOf(perMinuteBucket, cost))
 		return charge
 	}
-	batch := []*store.Call{{Charge: request(500)}, {Charge: request(200)}, {Charge: request(50)}, {Charge: request(1)}}
+	batch := []*batcher.Call{{Charge: request(500)}, {Charge: request(200)}, {Charge: request(50)}, {Charge: request(1)}}
 	if runs := len(c.store.group(batch)); runs != 1 {
 		c.Errorf("grouping the batch: got %d script runs, want 1", runs)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/protocol/slots"
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
@@ -35,7 +36,7 @@ func (r *recovery) remember(attempts []*attempt, sent ledger.Generation) {
 
 // appendChanges appends the ledger entries for a call: the leases that it changed or confirmed to the client. Only
 // these can be restored after Redis loses data.
-func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
+func appendChanges(changes []ledger.Change, call *batcher.Call) []ledger.Change {
 	d := &call.Decision
 	lock := store.LockID{Project: call.Charge.Project, Key: slots.Key(call.Command.Key, d.Turn.Slot)}
 	switch verdict := d.Lease.Verdict; {

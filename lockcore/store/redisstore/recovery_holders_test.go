@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
@@ -72,8 +73,8 @@ func newWorker(project uuid.UUID) *worker {
 
 func (w *worker) rival() *worker { return &worker{LockID: w.LockID, owner: uuid.New()} }
 
-func (w *worker) call(op lockcore.Op) *store.Call {
-	return &store.Call{
+func (w *worker) call(op lockcore.Op) *batcher.Call {
+	return &batcher.Call{
 		Charge:  ratelimit.Charge{Project: w.Project, Limit: 1_000_000},
 		Command: lockcore.Command{Op: op, Key: w.Key, Owner: w.owner, TTL: time.Hour, Holder: "cron-3 pid 4711"},
 	}

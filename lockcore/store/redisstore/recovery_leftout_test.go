@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -27,7 +28,7 @@ func useLocks(t *testing.T, project uuid.UUID, count int, gateways ...*Store) {
 		}
 
 		for _, op := range []lockcore.Op{lockcore.Acquire, lockcore.Release} {
-			calls := map[*Store][]*store.Call{}
+			calls := map[*Store][]*batcher.Call{}
 			for _, w := range workers {
 				s := gateways[random.IntN(len(gateways))]
 				calls[s] = append(calls[s], w.call(op))

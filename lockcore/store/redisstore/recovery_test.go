@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
@@ -283,7 +284,7 @@ func TestRecovery_ReplyFromBeforeDataLossHasUnknownOutcome(t *testing.T) {
 	server, a, _ := startPair(t)
 	w := newWorker(uuid.New()).acquires(t, a)
 	call := w.call(lockcore.Acquire)
-	late, sent := a.group([]*store.Call{call}), a.recovery.ledger.Generation()
+	late, sent := a.group([]*batcher.Call{call}), a.recovery.ledger.Generation()
 	testkit.Eventually(t, "the lock is granted", func() bool { a.send(t.Context(), a.client, late); return call.Err == nil })
 	do(t, server, "flushall")
 	settle(t, a)

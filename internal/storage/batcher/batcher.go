@@ -1,4 +1,5 @@
-package store
+// Package batcher groups concurrent store calls, so that they share one commit or round trip.
+package batcher
 
 import (
 	"context"
@@ -8,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -22,8 +24,8 @@ type Batcher struct {
 	batches, calls atomic.Uint64 // total batches and calls run so far
 }
 
-// BatchStats holds a Batcher's counters.
-type BatchStats struct {
+// Stats holds a Batcher's counters.
+type Stats struct {
 	Batches uint64 // number of batches that have run
 	Calls   uint64 // number of calls that have run
 	Waiting int    // calls in the queue
@@ -33,7 +35,7 @@ type BatchStats struct {
 type Call struct {
 	Charge   ratelimit.Charge
 	Command  lockcore.Command
-	Decision Decision
+	Decision store.Decision
 	Err      error
 
 	// taken is set once, either by the worker that runs the call or by the caller if it gives up first.
@@ -46,20 +48,20 @@ const (
 	queueSize = 4096 // queue capacity; Decide blocks when the queue is full
 )
 
-var errClosed = fmt.Errorf("%w: store is closed", ErrNotApplied)
+var errClosed = fmt.Errorf("%w: store is closed", store.ErrNotApplied)
 
-// NewBatcher starts workers that each run one batch at a time. The run function must set Decision or Err on every call
+// New starts workers that each run one batch at a time. The run function must set Decision or Err on every call
 // in its batch.
-func NewBatcher(workers int, run func([]*Call)) *Batcher {
-	return NewGrowingBatcher(workers, func(calls []*Call, _ Grow) { run(calls) })
+func New(workers int, run func([]*Call)) *Batcher {
+	return NewGrowing(workers, func(calls []*Call, _ Grow) { run(calls) })
 }
 
 // Grow adds queued calls to the running batch and returns them. It stops at the first call for which accept returns
 // false, and that call starts the next batch.
 type Grow func(accept func(*Call) bool) []*Call
 
-// NewGrowingBatcher is like NewBatcher, but lets a batch that had to wait pick up calls that arrived in the meantime.
-func NewGrowingBatcher(workers int, run func([]*Call, Grow)) *Batcher {
+// NewGrowing is like New, but lets a batch that had to wait pick up calls that arrived in the meantime.
+func NewGrowing(workers int, run func([]*Call, Grow)) *Batcher {
 	b := &Batcher{queue: make(chan *Call, queueSize), closing: make(chan struct{})}
 	for range workers {
 		b.workers.Go(func() { b.work(run) })
@@ -69,14 +71,14 @@ func NewGrowingBatcher(workers int, run func([]*Call, Grow)) *Batcher {
 
 // Decide runs a call in the next batch. If ctx is done while the call is still in
 // the queue, the call is never run and the error is ErrNotApplied.
-func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (Decision, error) {
+func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	call := &Call{Charge: charge, Command: command, done: make(chan struct{})}
 	select {
 	case b.queue <- call:
 	case <-ctx.Done():
-		return Decision{}, notApplied(ctx)
+		return store.Decision{}, notApplied(ctx)
 	case <-b.closing:
-		return Decision{}, errClosed
+		return store.Decision{}, errClosed
 	}
 
 	select {
@@ -88,7 +90,7 @@ func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command l
 
 	// The caller is giving up. If no worker has taken the call yet, take it here so that it never runs.
 	if call.taken.CompareAndSwap(false, true) {
-		return Decision{}, notApplied(ctx)
+		return store.Decision{}, notApplied(ctx)
 	}
 
 	// A worker is already running the call.
@@ -96,7 +98,7 @@ func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	case <-call.done:
 		return call.Decision, call.Err
 	case <-ctx.Done():
-		return Decision{}, fmt.Errorf("%w: timed out", ErrUnknown)
+		return store.Decision{}, fmt.Errorf("%w: timed out", store.ErrUnknown)
 	}
 }
 
@@ -105,7 +107,7 @@ func notApplied(ctx context.Context) error {
 	if ctx.Err() == nil {
 		return errClosed
 	}
-	return fmt.Errorf("%w: timed out in the queue", ErrNotApplied)
+	return fmt.Errorf("%w: timed out in the queue", store.ErrNotApplied)
 }
 
 // Close waits for running batches and fails all other calls.
@@ -177,6 +179,6 @@ func (w *worker) finish() {
 }
 
 // Stats returns the current counts.
-func (b *Batcher) Stats() BatchStats {
-	return BatchStats{Batches: b.batches.Load(), Calls: b.calls.Load(), Waiting: len(b.queue)}
+func (b *Batcher) Stats() Stats {
+	return Stats{Batches: b.batches.Load(), Calls: b.calls.Load(), Waiting: len(b.queue)}
 }

@@ -1,4 +1,4 @@
-package store_test
+package batcher_test
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -20,20 +21,20 @@ type blockingRun struct {
 	joins   map[int64]bool // calls that may join a running batch, numbered from 1 in start order
 }
 
-func (r *blockingRun) run(calls []*store.Call, grow store.Grow) {
+func (r *blockingRun) run(calls []*batcher.Call, grow batcher.Grow) {
 	r.batches = append(r.batches, len(calls))
 	<-r.open
-	for _, call := range append(calls, grow(func(c *store.Call) bool { return r.joins[c.Charge.Limit] })...) {
+	for _, call := range append(calls, grow(func(c *batcher.Call) bool { return r.joins[c.Charge.Limit] })...) {
 		call.Decision.Quota.Used = call.Charge.Limit
 	}
 }
 
 // testBatcher runs a test in a synctest bubble. The start function begins a call
 // and returns once the call is running or queued.
-func testBatcher(t *testing.T, test func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error)) {
+func testBatcher(t *testing.T, test func(t *testing.T, b *batcher.Batcher, r *blockingRun, start func(context.Context) <-chan error)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &blockingRun{open: make(chan struct{})}
-		b := store.NewGrowingBatcher(1, r.run)
+		b := batcher.NewGrowing(1, r.run)
 		defer b.Close()
 		limit := int64(0)
 		test(t, b, r, func(ctx context.Context) <-chan error {
@@ -53,7 +54,7 @@ func testBatcher(t *testing.T, test func(t *testing.T, b *store.Batcher, r *bloc
 }
 
 func TestBatcher_GroupsWaitingCalls(t *testing.T) {
-	testBatcher(t, func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
+	testBatcher(t, func(t *testing.T, b *batcher.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
 		results := []<-chan error{start(t.Context())}
 		if len(r.batches) != 1 {
 			t.Fatal("the first call was queued, want it to run immediately")
@@ -78,7 +79,7 @@ func TestBatcher_GroupsWaitingCalls(t *testing.T) {
 }
 
 func TestBatcher_NeverRunsAbandonedCalls(t *testing.T) {
-	testBatcher(t, func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
+	testBatcher(t, func(t *testing.T, b *batcher.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
 		running := start(t.Context())
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -99,7 +100,7 @@ func TestBatcher_NeverRunsAbandonedCalls(t *testing.T) {
 }
 
 func TestBatcher_CancelingRunningCallReturnsErrUnknown(t *testing.T) {
-	testBatcher(t, func(t *testing.T, _ *store.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
+	testBatcher(t, func(t *testing.T, _ *batcher.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
 		ctx, cancel := context.WithCancel(t.Context())
 		running := start(ctx)
 		cancel()
@@ -111,7 +112,7 @@ func TestBatcher_CancelingRunningCallReturnsErrUnknown(t *testing.T) {
 }
 
 func TestBatcher_CloseFinishesRunningCallsOnly(t *testing.T) {
-	testBatcher(t, func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
+	testBatcher(t, func(t *testing.T, b *batcher.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
 		running, queued := start(t.Context()), start(t.Context())
 		go b.Close()
 		if err := <-queued; !errors.Is(err, store.ErrNotApplied) {
@@ -128,7 +129,7 @@ func TestBatcher_CloseFinishesRunningCallsOnly(t *testing.T) {
 }
 
 func TestBatcher_GrowsUpToTheFirstRefusedCall(t *testing.T) {
-	testBatcher(t, func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
+	testBatcher(t, func(t *testing.T, b *batcher.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
 		r.joins = map[int64]bool{2: true, 4: true}
 		first, second, third, fourth := start(t.Context()), start(t.Context()), start(t.Context()), start(t.Context())
 		close(r.open)
