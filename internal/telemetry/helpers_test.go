@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	dto "github.com/prometheus/client_model/go"
 
+	"github.com/project-locks/gateway/internal/storage/failfast"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -58,7 +59,7 @@ func (s *fakeStore) Close() error { return nil }
 
 func newStore(t testing.TB, s store.Store) *Store {
 	t.Helper()
-	measured := NewStore(store.NewCircuitBreaker(s, store.Options{Timeout: time.Hour, Logger: slog.Default()}), nil)
+	measured := NewStore(failfast.NewCircuitBreaker(s, store.Options{Timeout: time.Hour, Logger: slog.Default()}), nil)
 	t.Cleanup(func() { _ = measured.Close() })
 	return measured
 }

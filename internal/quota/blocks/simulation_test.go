@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/project-locks/gateway/internal/storage/failfast"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -60,7 +61,7 @@ func newSimulation(t *testing.T, seed uint64) *simulation {
 	skew := time.Duration(random.IntN(2000)-1000) * time.Minute
 	s.store = &ruleStore{offset: skew - s.below(burst)} // a synctest bubble starts on a minute boundary
 	for range 1 + random.IntN(20) {
-		s.gateways = append(s.gateways, store.NewDenyCache(open(t, link(s.call))))
+		s.gateways = append(s.gateways, failfast.NewDenyCache(open(t, link(s.call))))
 	}
 	return s
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/project-locks/gateway/internal/storage/failfast"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -192,7 +193,7 @@ func TestBlocks_StayUsableAfterStoreReachesLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const limit = 20_000
 		s := newRuleStore()
-		gateway := store.NewDenyCache(open(t, s))
+		gateway := failfast.NewDenyCache(open(t, s))
 
 		admitted := send(gateway, forwarded(limit), 100, 0)
 		admitted += send(s, forwarded(limit), limit, 0) // simulates traffic at other gateways

@@ -1,8 +1,9 @@
-package store
+package failfast
 
 import (
 	"time"
 
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -10,7 +11,7 @@ import (
 
 // earliestWindowEnd returns the earliest end time among a decision's rate limit windows. After that time, the
 // decision's counts are stale.
-func earliestWindowEnd(charge *ratelimit.Charge, d *Decision) time.Time {
+func earliestWindowEnd(charge *ratelimit.Charge, d *store.Decision) time.Time {
 	first := d.Quota.Reset
 	for _, limit := range charge.Limits.All {
 		if end := limit.End(d.At); end.Before(first) {

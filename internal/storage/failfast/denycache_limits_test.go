@@ -1,4 +1,4 @@
-package store_test
+package failfast_test
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/failfast"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
@@ -42,7 +43,7 @@ func TestDenyCache_FullWindowRefusesOnlyRequestsItCovers(t *testing.T) {
 				d.Quota.Taken = ratelimit.NewCounts(7)
 				return d
 			}}
-			cache := store.NewDenyCache(f)
+			cache := failfast.NewDenyCache(f)
 			decide := func(caller uuid.UUID, limits ratelimit.Limits) ratelimit.Result {
 				d, _ := cache.Decide(t.Context(), ratelimit.Charge{Caller: caller, Limits: limits, Totals: &ratelimit.Totals{}}, lockcore.Command{})
 				return d.Quota
@@ -76,7 +77,7 @@ func (s *slowProbes) Ping(ctx context.Context) error {
 func TestCircuitBreaker_FailedTotalsCallProbesBeforeOpening(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &slowProbes{}
-		b := store.NewCircuitBreaker(s, store.Options{Timeout: 2 * time.Second, Logger: slog.Default()})
+		b := failfast.NewCircuitBreaker(s, store.Options{Timeout: 2 * time.Second, Logger: slog.Default()})
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 
 		s.fail(errOutage)

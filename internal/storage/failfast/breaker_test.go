@@ -1,4 +1,4 @@
-package store_test
+package failfast_test
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/failfast"
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
@@ -69,7 +70,7 @@ var errOutage = fmt.Errorf("%w: test", store.ErrUnknown)
 func testBreaker(t *testing.T, test func(t *testing.T, f *fakeStore, decide func() error)) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fakeStore{}
-		b := store.NewCircuitBreaker(f, breakerOptions)
+		b := failfast.NewCircuitBreaker(f, breakerOptions)
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 		test(t, f, func() error {
 			_, err := b.Decide(t.Context(), ratelimit.Charge{}, lockcore.Command{})
@@ -152,7 +153,7 @@ func TestCircuitBreaker_IgnoresProjectSpecificErrors(t *testing.T) {
 func TestCircuitBreaker_ThrottlesFailureLogs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, log := &fakeStore{}, &testkit.Log{}
-		b := store.NewCircuitBreaker(f, store.Options{Timeout: time.Second, Logger: slog.New(slog.NewTextHandler(log, nil))})
+		b := failfast.NewCircuitBreaker(f, store.Options{Timeout: time.Second, Logger: slog.New(slog.NewTextHandler(log, nil))})
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 		f.fail(store.ErrFull)
 		for range 15 {
@@ -179,7 +180,7 @@ func TestCircuitBreaker_IsReadyIfItStartsWithOnePartDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		down := &fakeStore{}
 		down.fail(errOutage)
-		b := store.NewCircuitBreaker(&splitStore{parts: map[uuid.UUID]*fakeStore{uuid.Nil: down}}, breakerOptions)
+		b := failfast.NewCircuitBreaker(&splitStore{parts: map[uuid.UUID]*fakeStore{uuid.Nil: down}}, breakerOptions)
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 		synctest.Wait()
 		if err := b.Ping(t.Context()); err != nil {
@@ -192,7 +193,7 @@ func TestCircuitBreaker_PartsFailIndependently(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		other := uuid.New()
 		s := &splitStore{parts: map[uuid.UUID]*fakeStore{uuid.Nil: {}, other: {}}}
-		b := store.NewCircuitBreaker(s, breakerOptions)
+		b := failfast.NewCircuitBreaker(s, breakerOptions)
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 		decide := func(project uuid.UUID) error {
 			_, err := b.Decide(t.Context(), ratelimit.Charge{Project: project}, lockcore.Command{})
@@ -222,7 +223,7 @@ func TestCircuitBreaker_ForgetsPartWithoutProjects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		old, current := &fakeStore{}, &fakeStore{}
 		s := &splitStore{parts: map[uuid.UUID]*fakeStore{uuid.Nil: old}}
-		b := store.NewCircuitBreaker(s, breakerOptions)
+		b := failfast.NewCircuitBreaker(s, breakerOptions)
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 		s.parts[uuid.Nil] = current
 		old.fail(store.ErrGone)
@@ -239,7 +240,7 @@ func TestCircuitBreaker_ForgetsPartWithoutProjects(t *testing.T) {
 func TestCircuitBreaker_WaitReturnsWhenOutageEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fakeStore{}
-		b := store.NewCircuitBreaker(f, breakerOptions)
+		b := failfast.NewCircuitBreaker(f, breakerOptions)
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 		if err := b.Wait(t.Context(), uuid.New()); err != nil {
 			t.Fatalf("Wait while the store is up: got %v, want nil", err)
@@ -278,7 +279,7 @@ func (s *stuckStore) Ping(ctx context.Context) error {
 func TestCircuitBreaker_StaysClosedWhenCallerGivesUpEarly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &stuckStore{}
-		b := store.NewCircuitBreaker(s, breakerOptions)
+		b := failfast.NewCircuitBreaker(s, breakerOptions)
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 		canceled, cancel := context.WithCancel(t.Context())
 		cancel()
@@ -300,7 +301,7 @@ func TestCircuitBreaker_StaysClosedWhenCallerGivesUpEarly(t *testing.T) {
 func TestCircuitBreaker_IsReadyRightAfterPartsChange(t *testing.T) {
 	first := &fakeStore{}
 	s := &splitStore{parts: map[uuid.UUID]*fakeStore{uuid.Nil: first}}
-	b := store.NewCircuitBreaker(s, breakerOptions)
+	b := failfast.NewCircuitBreaker(s, breakerOptions)
 	defer b.Close() //nolint:errcheck // the fake's Close returns nil
 	s.parts[uuid.Nil] = &fakeStore{}
 	first.fail(store.ErrGone)
@@ -312,7 +313,7 @@ func TestCircuitBreaker_IsReadyRightAfterPartsChange(t *testing.T) {
 func TestCircuitBreaker_ReportsFullStoreFor30SecondsAfterRefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fakeStore{}
-		b := store.NewCircuitBreaker(f, breakerOptions)
+		b := failfast.NewCircuitBreaker(f, breakerOptions)
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 
 		// Only the request is refused. All probes succeed.
@@ -335,7 +336,7 @@ func TestCircuitBreaker_ReportsFullStoreFor30SecondsAfterRefusal(t *testing.T) {
 func TestCircuitBreaker_ReportsNewCauseOfOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f, log := &fakeStore{err: errOutage}, &testkit.Log{}
-		b := store.NewCircuitBreaker(f, store.Options{Timeout: time.Second, Logger: slog.New(slog.NewTextHandler(log, nil))})
+		b := failfast.NewCircuitBreaker(f, store.Options{Timeout: time.Second, Logger: slog.New(slog.NewTextHandler(log, nil))})
 		defer b.Close() //nolint:errcheck // the fake's Close returns nil
 		waited := make(chan error, 1)
 		go func() { waited <- b.Wait(t.Context(), uuid.Nil) }()

@@ -1,4 +1,6 @@
-package store
+// Package failfast answers requests without calling the store when the answer is already known: [CircuitBreaker] during
+// an outage, and [DenyCache] for a project that is over its quota.
+package failfast
 
 import (
 	"cmp"
@@ -17,6 +19,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -39,7 +42,7 @@ const fullReportWindow = 30 * time.Second
 //
 // Each part of a [Split] store has its own circuit, so an outage in one part doesn't affect projects in the others.
 type CircuitBreaker struct {
-	store        Store
+	store        store.Store
 	probeTimeout time.Duration
 	log          *slog.Logger
 	messages     *messages
@@ -52,7 +55,7 @@ type CircuitBreaker struct {
 
 // circuit is the state of one part of the store.
 type circuit struct {
-	part     Store
+	part     store.Store
 	log      *slog.Logger
 	messages *messages
 	start    sync.Once
@@ -84,14 +87,14 @@ const totalsFailedMessage = "the store is failing to count daily and monthly quo
 
 // NewCircuitBreaker wraps s and probes it once before it returns. Pass the options that s was opened with: the breaker
 // uses their timeout and logger. Closing the breaker also closes s.
-func NewCircuitBreaker(s Store, o Options) *CircuitBreaker {
+func NewCircuitBreaker(s store.Store, o store.Options) *CircuitBreaker {
 	ctx, stop := context.WithCancel(context.Background())
 	b := &CircuitBreaker{store: s, probeTimeout: o.Timeout, log: o.Logger, messages: lockStoreMessages, ctx: ctx, stop: stop}
-	if _, onlyCounts := As[ratestore.Store](s); onlyCounts {
+	if _, onlyCounts := store.As[ratestore.Store](s); onlyCounts {
 		b.messages = rateLimitStoreMessages
 	}
-	if _, isSplit := s.(Split); !isSplit {
-		b.store = &struct{ Store }{s} // the circuits map needs a comparable key, so wrap s in a pointer
+	if _, isSplit := s.(store.Split); !isSplit {
+		b.store = &struct{ store.Store }{s} // the circuits map needs a comparable key, so wrap s in a pointer
 	}
 
 	b.circuit(uuid.Nil)
@@ -101,7 +104,7 @@ func NewCircuitBreaker(s Store, o Options) *CircuitBreaker {
 // circuit returns the circuit for the project's part of the store. It probes the part on first use.
 func (b *CircuitBreaker) circuit(project uuid.UUID) *circuit {
 	part := b.store
-	if split, ok := part.(Split); ok {
+	if split, ok := part.(store.Split); ok {
 		part = split.Part(project)
 	}
 
@@ -119,12 +122,12 @@ func (b *CircuitBreaker) circuit(project uuid.UUID) *circuit {
 }
 
 // Decide implements Store.
-func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (Decision, error) {
+func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	c := b.circuit(charge.Project)
 	if o := c.outage.Load(); o != nil {
 		// Include the cause as text only. Wrapping it could make this error match ErrUnknown, which would be wrong for
 		// a request that was never sent.
-		return Decision{}, fmt.Errorf("%w: %s", ErrDown, o.cause.Error())
+		return store.Decision{}, fmt.Errorf("%w: %s", store.ErrDown, o.cause.Error())
 	}
 
 	sent := time.Now()
@@ -148,7 +151,7 @@ func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, co
 	if err != nil && !isOutage(err) {
 		c.logFailure(charge.Project, err)
 	}
-	if errors.Is(err, ErrFull) {
+	if errors.Is(err, store.ErrFull) {
 		b.lastFull.Note()
 	}
 	return d, err
@@ -164,7 +167,7 @@ func (c *circuit) triggerProbe() {
 // logFailure logs an error that isn't an outage. It logs at most once per probeInterval, because a full store or a
 // missing replica can fail thousands of requests per second.
 func (c *circuit) logFailure(project uuid.UUID, err error) {
-	if errors.Is(err, ErrRecovering) || errors.Is(err, ErrCorrupt) { // these are logged elsewhere
+	if errors.Is(err, store.ErrRecovering) || errors.Is(err, store.ErrCorrupt) { // these are logged elsewhere
 		return
 	}
 
@@ -181,8 +184,8 @@ func (b *CircuitBreaker) gaveUpEarly(ctx context.Context, sent time.Time) bool {
 
 // isOutage reports whether err means that other projects' requests would fail too.
 func isOutage(err error) bool {
-	return err != nil && !errors.Is(err, ErrCorrupt) && !errors.Is(err, ErrSlotMigrating) &&
-		!errors.Is(err, ErrFull) && !errors.Is(err, ErrGone) && !errors.Is(err, ErrIsolated)
+	return err != nil && !errors.Is(err, store.ErrCorrupt) && !errors.Is(err, store.ErrSlotMigrating) &&
+		!errors.Is(err, store.ErrFull) && !errors.Is(err, store.ErrGone) && !errors.Is(err, store.ErrIsolated)
 }
 
 // Wait blocks until the breaker lets the project's requests through. It returns immediately if the store is up, and
@@ -240,13 +243,13 @@ func (b *CircuitBreaker) Err() error {
 		if o := c.outage.Load(); o != nil {
 			return o.cause
 		}
-		if err := c.probeErr.Load(); err != nil && !errors.Is(*err, ErrGone) {
+		if err := c.probeErr.Load(); err != nil && !errors.Is(*err, store.ErrGone) {
 			failedProbe = cmp.Or(failedProbe, *err)
 		}
 	}
 
 	if failedProbe == nil && b.lastFull.IsWithin(fullReportWindow) {
-		return ErrFull
+		return store.ErrFull
 	}
 	return failedProbe
 }
@@ -268,12 +271,12 @@ func (b *CircuitBreaker) Close() error {
 // of the first probe.
 func (b *CircuitBreaker) probeUntilGone(c *circuit, err error) {
 	for ; ; err = b.probe(c) {
-		if errors.Is(err, ErrGone) {
+		if errors.Is(err, store.ErrGone) {
 			b.circuits.Delete(c.part)
 			b.circuit(uuid.Nil) // keep at least one circuit, so that outages are noticed even without requests
 			return
 		}
-		if _, split := b.store.(Split); split && err != nil {
+		if _, split := b.store.(store.Split); split && err != nil {
 			b.findParts()
 		}
 

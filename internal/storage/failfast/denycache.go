@@ -1,4 +1,4 @@
-package store
+package failfast
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -27,7 +28,7 @@ import (
 // has refused 1,000 such tokens for a project within a minute, it throttles all of the project's renewals and releases
 // to 1,000 per second. No request is delayed by more than half a second.
 type DenyCache struct {
-	store Store
+	store store.Store
 
 	mu      sync.RWMutex
 	reset   time.Time                    // end of the current minute; all entries expire then, even those for daily limits
@@ -72,12 +73,12 @@ const recheckInterval = time.Second
 const maxDenials = 10_000
 
 // NewDenyCache wraps s.
-func NewDenyCache(s Store) *DenyCache {
+func NewDenyCache(s store.Store) *DenyCache {
 	return &DenyCache{store: s, entries: map[ratelimit.Charge]*denial{}}
 }
 
 // Decide implements Store. It calls the underlying store unless a cached denial applies to the request.
-func (c *DenyCache) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (Decision, error) {
+func (c *DenyCache) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	cached := c.lookup(charge)
 	switch {
 	case cached == nil: // neither the caller nor the project is known to be over its quota
@@ -101,8 +102,8 @@ func (c *DenyCache) Decide(ctx context.Context, charge ratelimit.Charge, command
 
 // refusal builds a refusal from the cached denial. It has to estimate the store's current time. The estimate errs on
 // the early side, so that the Retry-After computed from it is never too short.
-func (d *denial) refusal() Decision {
-	refusal := Decision{At: d.at.Add(time.Since(d.received)), Quota: d.quota}
+func (d *denial) refusal() store.Decision {
+	refusal := store.Decision{At: d.at.Add(time.Since(d.received)), Quota: d.quota}
 	refusal.Quota.Admitted = false
 	if !refusal.At.Before(d.until) { // the window has just ended; keep the timestamp inside it to match the counts
 		refusal.At = d.until.Add(-time.Microsecond)
@@ -149,7 +150,7 @@ func withoutCaller(charge ratelimit.Charge) ratelimit.Charge {
 }
 
 // ask calls the store and caches any denial. The cached argument is the previous denial for this caller or project, or nil.
-func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lockcore.Command, cached *denial) (Decision, error) {
+func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lockcore.Command, cached *denial) (store.Decision, error) {
 	sent := time.Now()
 	d, err := c.store.Decide(ctx, charge, command)
 	if err != nil {

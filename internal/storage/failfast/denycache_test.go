@@ -1,4 +1,4 @@
-package store_test
+package failfast_test
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/failfast"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
@@ -22,7 +23,7 @@ func TestDenyCache(t *testing.T) {
 			now := time.Now().Add(clockOffset).UTC()
 			return store.Decision{At: now, Quota: ratelimit.NewResult(false, 20, 20, now)}
 		}}
-		c := store.NewDenyCache(f)
+		c := failfast.NewDenyCache(f)
 		decide := func(project uuid.UUID, limit int64) store.Decision {
 			d, err := c.Decide(t.Context(), ratelimit.Charge{Project: project, Limit: limit}, lockcore.Command{})
 			if err != nil {
@@ -78,7 +79,7 @@ func (q *quotaStore) Decide(_ context.Context, charge ratelimit.Charge, command 
 func testExhausted(t *testing.T, test func(t *testing.T, q *quotaStore, decide func(lockcore.Op, uuid.UUID) bool)) {
 	synctest.Test(t, func(t *testing.T) {
 		q := &quotaStore{}
-		c := store.NewDenyCache(q)
+		c := failfast.NewDenyCache(q)
 		decide := func(op lockcore.Op, owner uuid.UUID) bool {
 			d, err := c.Decide(t.Context(), ratelimit.Charge{Limit: 1, Reserve: 10}, lockcore.Command{Op: op, Key: "key", Owner: owner})
 			if err != nil {
@@ -186,7 +187,7 @@ func TestDenyCache_HoldersKeepLocksDespiteRunawayClient(t *testing.T) {
 		"renews its own lease":     {lockcore.Renew, "own", own},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := store.NewDenyCache(newRuleStore())
+			c := failfast.NewDenyCache(newRuleStore())
 			owns := func(op lockcore.Op, key string, owner uuid.UUID) bool {
 				command := lockcore.Command{Op: op, Key: key, Owner: owner, TTL: 30 * time.Second}
 				d, err := c.Decide(t.Context(), ratelimit.Charge{Limit: 600, Reserve: 600}, command)
@@ -218,7 +219,7 @@ func TestDenyCache_HoldersKeepLocksDespiteRunawayClient(t *testing.T) {
 func TestDenyCache_DistinguishesCallerLimitFromProjectLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
-		c := store.NewDenyCache(s)
+		c := failfast.NewDenyCache(s)
 		for i, want := range []struct {
 			caller               byte
 			admitted, overCaller bool
@@ -243,7 +244,7 @@ func TestDenyCache_DistinguishesCallerLimitFromProjectLimit(t *testing.T) {
 func TestDenyCache_RefusesCallerOverDailyLimitUntilMidnight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
-		c := store.NewDenyCache(s)
+		c := failfast.NewDenyCache(s)
 		time.Sleep(ratelimit.DayLength - 200*time.Millisecond) // synctest's clock starts at midnight
 		for _, want := range []struct {
 			name              string
@@ -280,7 +281,7 @@ func TestDenyCache_ForwardsUnchargedPollsToStore(t *testing.T) {
 		f := &fakeStore{decision: func() store.Decision {
 			return store.Decision{At: time.Now(), Quota: ratelimit.NewResult(isFree, 20, 20, time.Now()), Turn: lockcore.Turn{Free: isFree}}
 		}}
-		c, charge := store.NewDenyCache(f), ratelimit.Charge{Project: uuid.New(), Limit: 20, Reserve: 5}
+		c, charge := failfast.NewDenyCache(f), ratelimit.Charge{Project: uuid.New(), Limit: 20, Reserve: 5}
 		asksStore := func(command lockcore.Command) bool {
 			before, _ := f.counts()
 			_, _ = c.Decide(t.Context(), charge, command) // the fake doesn't fail
@@ -318,7 +319,7 @@ func TestDenyCache_RefusedTokenCanBecomeHolder(t *testing.T) {
 	for _, op := range []lockcore.Op{lockcore.Renew, lockcore.Release} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newRuleStore()
-			c, charge := store.NewDenyCache(s), ratelimit.Charge{Limit: 1, Reserve: 10}
+			c, charge := failfast.NewDenyCache(s), ratelimit.Charge{Limit: 1, Reserve: 10}
 			isAdmitted := func(at store.Store, charge ratelimit.Charge, op lockcore.Op) bool {
 				d, err := at.Decide(t.Context(), charge, lockcore.Command{Op: op, Key: "key", Owner: storetest.Me, TTL: 30 * time.Second})
 				return err == nil && d.Quota.Admitted
