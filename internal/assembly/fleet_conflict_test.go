@@ -8,20 +8,21 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 
 type recoveredStore struct {
 	store.Store
-	recoveries store.Recoveries
+	recoveries backend.Recoveries
 }
 
-func (s recoveredStore) Recoveries() store.Recoveries { return s.recoveries }
+func (s recoveredStore) Recoveries() backend.Recoveries { return s.recoveries }
 
 func TestFleet_ReportChangesWithRecoveriesAndConflicts(t *testing.T) {
 	at := time.Now()
-	recoveries := store.Recoveries{Count: 2, Conflicts: 1, LastConflict: at, Last: store.Recovery{At: at, Conflicts: 1}}
+	recoveries := backend.Recoveries{Count: 2, Conflicts: 1, LastConflict: at, Last: backend.Recovery{At: at, Conflicts: 1}}
 	open := func(o store.Options) (store.Store, error) {
 		s, err := boltstore.At(filepath.Join(t.TempDir(), "locks.db"))(o)
 		return recoveredStore{s, recoveries}, err

@@ -108,6 +108,10 @@ var (
 	ErrIsolated = errors.New("the store is still serving other requests")
 	// ErrDown means that the circuit breaker is open, so the request never reached the store. It wraps ErrNotApplied.
 	ErrDown = fmt.Errorf("%w: store is down", ErrNotApplied)
+	// ErrRecovering means that the store may have lost data and the gateways are restoring leases. Recovery takes a few
+	// seconds, during which the only lock requests served are renewals and releases by current holders. The error wraps
+	// ErrNotApplied and ErrIsolated.
+	ErrRecovering = fmt.Errorf("%w: leases are being recovered (%w)", ErrNotApplied, ErrIsolated)
 	// ErrGone is returned by Ping when a part of a Split store no longer holds any projects.
 	ErrGone = errors.New("this part of the store no longer holds any projects")
 	// ErrUnknown means that the command may or may not have been applied.

@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/protocol/slots"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -27,7 +27,7 @@ type Row struct {
 	Refused int // number of recently refused requests
 }
 
-func (r Row) id() store.LockID { return store.LockID{Project: r.Project.ID, Key: r.Key} }
+func (r Row) id() backend.LockID { return backend.LockID{Project: r.Project.ID, Key: r.Key} }
 
 // splitMarks separates job completion marks from ordinary locks.
 func splitMarks(rows []Row) (locks, marks []Row) {
@@ -44,36 +44,36 @@ func splitMarks(rows []Row) (locks, marks []Row) {
 }
 
 // refusedByLock counts the recent requests that were refused because another owner held the lock.
-func refusedByLock(events []*audit.Entry) map[store.LockID]int {
-	refused := map[store.LockID]int{}
+func refusedByLock(events []*audit.Entry) map[backend.LockID]int {
+	refused := map[backend.LockID]int{}
 	for _, e := range since(events, time.Now().Add(-contentionWindow)) {
 		if e.Code == middleware.CodeLockHeld {
-			refused[store.LockID{Project: projectID(e), Key: mask.Name(e.LockKey)}]++
+			refused[backend.LockID{Project: projectID(e), Key: mask.Name(e.LockKey)}]++
 		}
 	}
 	return refused
 }
 
 // addDemand sets each row's Waiting and Refused counts.
-func (c *Console) addDemand(rows []Row, refused map[store.LockID]int) {
+func (c *Console) addDemand(rows []Row, refused map[backend.LockID]int) {
 	for i, row := range rows {
 		rows[i].Waiting = c.waiting(row.id(), row.Result)
-		rows[i].Refused = refused[store.LockID{Project: row.Project.ID, Key: mask.Name(row.Key)}]
+		rows[i].Refused = refused[backend.LockID{Project: row.Project.ID, Key: mask.Name(row.Key)}]
 	}
 }
 
 // waiting returns the number of requests waiting for a lock. If the store has no wait queue, it counts only the
 // requests waiting at this gateway.
-func (c *Console) waiting(id store.LockID, read lockcore.Result) int {
+func (c *Console) waiting(id backend.LockID, read lockcore.Result) int {
 	return max(read.Waiting, c.Waiting(id.Project, id.Key))
 }
 
 // groupSlots reorders rows so that each lock's slots are adjacent. A group is placed where its first row used to be.
 func groupSlots(rows []Row) (grouped []Row) {
-	byLock := map[store.LockID][]Row{}
+	byLock := map[backend.LockID][]Row{}
 	for _, row := range rows {
 		if base, slot := slots.Split(row.Key); slot > 0 {
-			id := store.LockID{Project: row.Project.ID, Key: base}
+			id := backend.LockID{Project: row.Project.ID, Key: base}
 			byLock[id] = append(byLock[id], row)
 		}
 	}
@@ -84,7 +84,7 @@ func groupSlots(rows []Row) (grouped []Row) {
 			grouped = append(grouped, row)
 			continue
 		}
-		id := store.LockID{Project: row.Project.ID, Key: base}
+		id := backend.LockID{Project: row.Project.ID, Key: base}
 		grouped = append(grouped, inSlotOrder(byLock[id])...)
 		delete(byLock, id)
 	}

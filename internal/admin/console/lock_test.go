@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 )
 
 func TestLock_ShowsThatTheHolderRenews(t *testing.T) {
@@ -35,9 +35,9 @@ func TestLock_ShowsAnUnknownEndAsALowerBound(t *testing.T) {
 	f.want(lockPath(f.project, "report"), http.StatusOK, " or later, ")
 }
 
-type unreadableQueue struct{ store.LineReader }
+type unreadableQueue struct{ backend.LineReader }
 
-func (unreadableQueue) Waiters(context.Context, store.LockID, time.Time) ([]store.Waiter, error) {
+func (unreadableQueue) Waiters(context.Context, backend.LockID, time.Time) ([]backend.Waiter, error) {
 	return nil, errors.New("connection reset")
 }
 

@@ -15,8 +15,8 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // Limits on how much the lock list reads and shows.
@@ -113,7 +113,7 @@ func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID 
 
 // readLocks returns each project's first page of locks, plus any of the extra locks that are currently held. It records
 // store errors and latency in data.
-func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uuid.UUID, extra []store.LockID) []Row {
+func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uuid.UUID, extra []backend.LockID) []Row {
 	ctx, cancel := context.WithTimeout(ctx, c.StoreTimeout)
 	defer cancel()
 
@@ -136,7 +136,7 @@ func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uui
 		data.Latency = max(data.Latency, p.Latency)
 	}
 
-	rows := map[store.LockID]Row{} // deduplicates locks that were read twice
+	rows := map[backend.LockID]Row{} // deduplicates locks that were read twice
 	for _, row := range slices.Concat(pages...) {
 		rows[row.id()] = row
 	}
@@ -171,7 +171,7 @@ func compareBool(a, b bool) int {
 }
 
 // read reads one lock. It returns no row if the lock is free.
-func (c *Console) read(ctx context.Context, id store.LockID) []Row {
+func (c *Console) read(ctx context.Context, id backend.LockID) []Row {
 	key, err := c.realName(ctx, id.Project, id.Key)
 	if err != nil || key == "" {
 		return nil
@@ -185,11 +185,11 @@ func (c *Console) read(ctx context.Context, id store.LockID) []Row {
 }
 
 // mostRefused returns the locks with the most refused requests, among those whose names start with prefix.
-func mostRefused(refused map[store.LockID]int, prefix string) []store.LockID {
-	locks := slices.SortedFunc(maps.Keys(refused), func(a, b store.LockID) int {
+func mostRefused(refused map[backend.LockID]int, prefix string) []backend.LockID {
+	locks := slices.SortedFunc(maps.Keys(refused), func(a, b backend.LockID) int {
 		return cmp.Or(cmp.Compare(refused[b], refused[a]), cmp.Compare(a.Key, b.Key))
 	})
-	locks = slices.DeleteFunc(locks, func(id store.LockID) bool { return !strings.HasPrefix(id.Key, prefix) })
+	locks = slices.DeleteFunc(locks, func(id backend.LockID) bool { return !strings.HasPrefix(id.Key, prefix) })
 	return locks[:min(len(locks), maxContended)]
 }
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 )
 
 const (
@@ -55,7 +55,7 @@ type projectList struct {
 }
 
 // get returns a fresh listing, or the previous one if ctx is done first.
-func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *listing {
+func (p *projectList) get(ctx context.Context, lister backend.ProjectLister) *listing {
 	if lister == nil {
 		return &listing{err: errNoList}
 	}
@@ -80,7 +80,7 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 
 // read lists the store's projects into l. It may outlive the request, so it doesn't use the request's context, not even
 // for its values: Fiber apps reuse that context for other requests.
-func (p *projectList) read(lister store.ProjectLister, l *listing) {
+func (p *projectList) read(lister backend.ProjectLister, l *listing) {
 	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
 	defer cancel()
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/protocol/slots"
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -25,7 +25,7 @@ func requesterOf(e *audit.Entry) requester {
 
 // waitingClient is a client in a lock's queue.
 type waitingClient struct {
-	store.Waiter
+	backend.Waiter
 	requester // zero if the audit history has no request from this client
 	Position  int
 }
@@ -43,7 +43,7 @@ func (c *Console) readQueue(ctx context.Context, data *lockData) {
 		return
 	}
 
-	lock := store.LockID{Project: data.Project.ID, Key: data.Key}
+	lock := backend.LockID{Project: data.Project.ID, Key: data.Key}
 	if _, slot := slots.Split(lock.Key); slot == 0 && !data.Lease.Held() {
 		lock.Key = slots.Key(lock.Key, 1) // every waiter can use slot 1, so its queue includes all of them
 		data.WaitsForSlots = true

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
@@ -17,11 +18,11 @@ import (
 
 // fixedClock reads the queue at a fixed time so that waiters don't expire, however long the test takes.
 type fixedClock struct {
-	store.LineReader
+	backend.LineReader
 	now time.Time
 }
 
-func (c fixedClock) Waiters(ctx context.Context, lock store.LockID, _ time.Time) ([]store.Waiter, error) {
+func (c fixedClock) Waiters(ctx context.Context, lock backend.LockID, _ time.Time) ([]backend.Waiter, error) {
 	return c.LineReader.Waiters(ctx, lock, c.now)
 }
 
@@ -35,7 +36,7 @@ func (f *fixture) joinQueue(key string, slots int, digit string) {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	reader, _ := store.As[store.LineReader](f.store.Store)
+	reader, _ := store.As[backend.LineReader](f.store.Store)
 	f.console.Lines = fixedClock{reader, d.At}
 }
 

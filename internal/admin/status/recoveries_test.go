@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/records/fleet"
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 )
 
 func TestNotices_NameEachGatewayThatFoundAConflict(t *testing.T) {
@@ -13,9 +13,9 @@ func TestNotices_NameEachGatewayThatFoundAConflict(t *testing.T) {
 	finder := func(name string, ago time.Duration) fleet.Gateway {
 		return fleet.Gateway{Name: name, LastConflict: time.Now().Add(-ago)}
 	}
-	own := func(ago time.Duration) store.Recoveries {
+	own := func(ago time.Duration) backend.Recoveries {
 		at := time.Now().Add(-ago)
-		return store.Recoveries{Count: 1, Conflicts: 3, LastConflict: at, Last: store.Recovery{At: at, Conflicts: 3}}
+		return backend.Recoveries{Count: 1, Conflicts: 3, LastConflict: at, Last: backend.Recovery{At: at, Conflicts: 3}}
 	}
 	crashed := finder("b", 20*time.Minute)
 	crashed.Silent = true

@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -27,7 +28,7 @@ const keepForever = 200 * 365 * 24 * time.Hour
 
 // Acknowledged is the lock state that a gateway confirmed to its clients.
 type Acknowledged struct {
-	store.Snapshot
+	backend.Snapshot
 	End time.Time // time of the last acquire, by the store's clock
 }
 
@@ -44,14 +45,14 @@ func Responses(t *testing.T, name string) Acknowledged {
 		Token          int64     `json:"fencing_token"`
 	}
 	must(t, json.Unmarshal(Read(t, name, "leases.json"), &acquires))
-	all := Acknowledged{Snapshot: store.NewSnapshot()}
+	all := Acknowledged{Snapshot: backend.NewSnapshot()}
 	for _, a := range acquires {
 		all.Fences[a.Project] = a.Token
 		all.End = a.ExpiresAt.Add(-time.Duration(a.TTL) * time.Second)
 		if !a.Released {
 			acquiredAt := cmp.Or(a.AcquiredAt, all.End)
 			lease := lockcore.Lease{Owner: a.Owner, FencingToken: a.Token, ExpiresAt: a.ExpiresAt, AcquiredAt: acquiredAt, Holder: a.Holder}
-			all.Leases[store.LockID{Project: a.Project, Key: a.Key}] = lease
+			all.Leases[backend.LockID{Project: a.Project, Key: a.Key}] = lease
 		}
 	}
 	return all
@@ -71,8 +72,8 @@ func (a Acknowledged) locksByProject() map[uuid.UUID]int64 {
 // Store is a store that can export all its contents.
 type Store interface {
 	store.Store
-	store.Copier
-	store.ProjectLister
+	backend.Copier
+	backend.ProjectLister
 }
 
 // WantLeases checks that the store holds exactly the acknowledged leases and that they still work. The store's clock

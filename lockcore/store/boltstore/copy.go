@@ -8,19 +8,20 @@ import (
 	"github.com/google/uuid"
 	"go.etcd.io/bbolt"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// Export implements store.Copier.
-func (s *Store) Export(context.Context) (store.Snapshot, error) {
-	all := store.NewSnapshot()
+// Export implements backend.Copier.
+func (s *Store) Export(context.Context) (backend.Snapshot, error) {
+	all := backend.NewSnapshot()
 	now := s.clock.read()
 
-	addFence := func(id store.LockID, record []byte) (err error) {
+	addFence := func(id backend.LockID, record []byte) (err error) {
 		all.Fences[id.Project], err = decodeFence(record)
 		return err
 	}
-	addLease := func(id store.LockID, record []byte) error {
+	addLease := func(id backend.LockID, record []byte) error {
 		lease, err := decodeLease(record)
 		if store.Observe(lease, now).Held() {
 			all.Leases[id] = lease
@@ -34,12 +35,12 @@ func (s *Store) Export(context.Context) (store.Snapshot, error) {
 }
 
 // readAll calls decode for each record, skipping probe projects. Errors from decode are wrapped in store.ErrCorrupt.
-func readAll(bucket *bbolt.Bucket, decode func(id store.LockID, record []byte) error) error {
+func readAll(bucket *bbolt.Bucket, decode func(id backend.LockID, record []byte) error) error {
 	return bucket.ForEach(func(k, v []byte) error {
 		if len(k) < 16 || store.IsProbe(uuid.UUID(k[:16])) {
 			return nil
 		}
-		id := store.LockID{Project: uuid.UUID(k[:16]), Key: string(k[16:])}
+		id := backend.LockID{Project: uuid.UUID(k[:16]), Key: string(k[16:])}
 		if err := decode(id, v); err != nil {
 			return fmt.Errorf("%w: project %s, key %q: %w", store.ErrCorrupt, id.Project, id.Key, err)
 		}
@@ -47,8 +48,8 @@ func readAll(bucket *bbolt.Bucket, decode func(id store.LockID, record []byte) e
 	})
 }
 
-// Import implements store.Copier.
-func (s *Store) Import(_ context.Context, part store.Snapshot) error {
+// Import implements backend.Copier.
+func (s *Store) Import(_ context.Context, part backend.Snapshot) error {
 	return s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		merged, err := s.merge(tx, part)
 		if err != nil {
@@ -75,8 +76,8 @@ func (s *Store) Import(_ context.Context, part store.Snapshot) error {
 }
 
 // merge returns the records that an import has to write.
-func (s *Store) merge(tx *bbolt.Tx, part store.Snapshot) (store.Snapshot, error) {
-	merged := store.NewSnapshot()
+func (s *Store) merge(tx *bbolt.Tx, part backend.Snapshot) (backend.Snapshot, error) {
+	merged := backend.NewSnapshot()
 	now := s.clock.read()
 
 	for project, last := range part.Fences {
@@ -90,7 +91,7 @@ func (s *Store) merge(tx *bbolt.Tx, part store.Snapshot) (store.Snapshot, error)
 	for id, lease := range part.Leases {
 		current, err := load(tx, id.Project, []string{id.Key})
 		if err == nil {
-			merged.Leases[id], err = store.MergeLease(current.Leases[0], lease, now)
+			merged.Leases[id], err = backend.MergeLease(current.Leases[0], lease, now)
 		}
 		if err != nil {
 			return merged, fmt.Errorf("project %s, key %q: %w", id.Project, id.Key, err)

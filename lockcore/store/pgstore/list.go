@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 )
@@ -24,7 +25,7 @@ func (s *pgStore) list(ctx context.Context, project uuid.UUID, command lockcore.
 	read := 0
 	var b pgx.Batch
 	b.Queue(useIndexes)
-	eachLease(b.Queue(selectPage, project, command.Key, command.After, command.Limit), func(lock store.LockID, l lease) {
+	eachLease(b.Queue(selectPage, project, command.Key, command.After, command.Limit), func(lock backend.LockID, l lease) {
 		if found := store.Observe(l.Lease, now); found.Held() {
 			page.Locks = append(page.Locks, store.Lock{Key: lock.Key, Result: found})
 		}
@@ -41,7 +42,7 @@ func (s *pgStore) list(ctx context.Context, project uuid.UUID, command lockcore.
 
 const countLeases = withClock + `SELECT id, ` + leasesHeld + ` FROM clock, gateway_locks.projects p WHERE last_fencing_token > 0`
 
-// Projects implements store.ProjectLister.
+// Projects implements backend.ProjectLister.
 func (s *pgStore) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 	held := map[uuid.UUID]int64{}
 	var b pgx.Batch

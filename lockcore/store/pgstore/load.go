@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -68,8 +68,8 @@ func (r *records) loadProjects(b *pgx.Batch, ids array, fixedNow *time.Time) {
 const leaseColumns = `project, key, owner, fencing_token, expires_at, acquired_at, holder, awaited`
 
 // eachLease calls do for each row of a query that selects leaseColumns.
-func eachLease(query *pgx.QueuedQuery, do func(store.LockID, lease)) {
-	var lock store.LockID
+func eachLease(query *pgx.QueuedQuery, do func(backend.LockID, lease)) {
+	var lock backend.LockID
 	var l lease
 	eachRow(query, []any{
 		intoUUID(&lock.Project), &lock.Key, intoUUID(&l.Owner), &l.FencingToken, intoUTC{&l.ExpiresAt}, intoUTC{&l.AcquiredAt}, &l.Holder, &l.awaited,

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 )
@@ -41,7 +42,7 @@ func (s *pgStore) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, 
 	err = s.transactAsOperator(ctx, wanted, func(r *records) error {
 		freed = r.projects[project].leases
 		r.projects[project].leases = 0
-		r.more.Queue(deleteAll, project, notification(store.LockID{Project: project}))
+		r.more.Queue(deleteAll, project, notification(backend.LockID{Project: project}))
 		return nil
 	})
 	if err != nil {
@@ -55,12 +56,12 @@ const (
 	exportFences = `SELECT id, last_fencing_token FROM gateway_locks.projects WHERE last_fencing_token > 0`
 )
 
-// Export implements store.Copier. It reads the fencing counters after the leases. That way, no exported lease has a
+// Export implements backend.Copier. It reads the fencing counters after the leases. That way, no exported lease has a
 // higher fencing token than its project's counter, even if a gateway is still granting locks.
-func (s *pgStore) Export(ctx context.Context) (store.Snapshot, error) {
-	snapshot := store.NewSnapshot()
+func (s *pgStore) Export(ctx context.Context) (backend.Snapshot, error) {
+	snapshot := backend.NewSnapshot()
 	var b pgx.Batch
-	eachLease(b.Queue(exportLeases, s.fixedNow.Load(), lockcore.Grace), func(lock store.LockID, l lease) {
+	eachLease(b.Queue(exportLeases, s.fixedNow.Load(), lockcore.Grace), func(lock backend.LockID, l lease) {
 		if !store.IsProbe(lock.Project) {
 			snapshot.Leases[lock] = l.Lease
 		}
@@ -69,8 +70,8 @@ func (s *pgStore) Export(ctx context.Context) (store.Snapshot, error) {
 	return snapshot, s.read(ctx, &b)
 }
 
-// Import implements store.Copier. It imports the whole snapshot in one transaction.
-func (s *pgStore) Import(ctx context.Context, snapshot store.Snapshot) error {
+// Import implements backend.Copier. It imports the whole snapshot in one transaction.
+func (s *pgStore) Import(ctx context.Context, snapshot backend.Snapshot) error {
 	var wanted scope
 	for id := range snapshot.Fences {
 		wanted.addProject(id)
@@ -86,7 +87,7 @@ func (s *pgStore) Import(ctx context.Context, snapshot store.Snapshot) error {
 		}
 
 		for lock, imported := range snapshot.Leases {
-			merged, err := store.MergeLease(r.leases.get(lock).Lease, imported, r.now)
+			merged, err := backend.MergeLease(r.leases.get(lock).Lease, imported, r.now)
 			if err != nil {
 				return fmt.Errorf("lock %q of project %s: %w", lock.Key, lock.Project, err)
 			}

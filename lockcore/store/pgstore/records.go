@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/internal/waitline"
 	"github.com/project-locks/gateway/ratelimit"
 )
@@ -27,18 +27,18 @@ type scope struct {
 // lockSet lists leases or wait queues without duplicates. A batch can contain hundreds of polls for the same queue and
 // slots. Reading those records once per poll would keep the batch's projects locked long enough to block other gateways.
 type lockSet struct {
-	rows columns               // project, key or queue name
-	has  map[store.LockID]bool // the entries in rows
+	rows columns                 // project, key or queue name
+	has  map[backend.LockID]bool // the entries in rows
 }
 
 func (s *lockSet) add(project uuid.UUID, key string) {
-	id := store.LockID{Project: project, Key: key}
+	id := backend.LockID{Project: project, Key: key}
 	if s.has[id] {
 		return
 	}
 
 	if s.has == nil {
-		s.has = map[store.LockID]bool{}
+		s.has = map[backend.LockID]bool{}
 	}
 	s.has[id] = true
 	s.rows.add(project, key)
@@ -78,9 +78,9 @@ type records struct {
 	waited   time.Duration               // how long it took to get the locks
 	projects map[uuid.UUID]*project      // the projects that the transaction has locked
 	skipped  map[uuid.UUID]transactionID // the skipped projects, each with the transaction blocking it
-	leases   trackedRows[store.LockID, lease]
-	lines    map[store.LockID]string          // wait queues as they were read
-	queues   map[store.LockID]*waitline.Queue // wait queues that requests have used
+	leases   trackedRows[backend.LockID, lease]
+	lines    map[backend.LockID]string          // wait queues as they were read
+	queues   map[backend.LockID]*waitline.Queue // wait queues that requests have used
 	callers  trackedRows[callerID, ratelimit.Window]
 	days     trackedRows[callerID, dayRow]
 	windows  trackedRows[windowID, windowRow]
@@ -105,9 +105,9 @@ type callerID struct{ project, caller uuid.UUID }
 func newRecords() *records {
 	return &records{
 		projects: map[uuid.UUID]*project{},
-		leases:   trackedRows[store.LockID, lease]{},
-		lines:    map[store.LockID]string{},
-		queues:   map[store.LockID]*waitline.Queue{},
+		leases:   trackedRows[backend.LockID, lease]{},
+		lines:    map[backend.LockID]string{},
+		queues:   map[backend.LockID]*waitline.Queue{},
 		callers:  trackedRows[callerID, ratelimit.Window]{},
 		days:     trackedRows[callerID, dayRow]{},
 		windows:  trackedRows[windowID, windowRow]{},
@@ -139,13 +139,13 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 		before.Quota.Counts, before.Quota.Space = r.countsOf(&charge)
 	}
 	for i, key := range keys {
-		before.Leases[i] = r.leases.get(store.LockID{Project: charge.Project, Key: key}).Lease
+		before.Leases[i] = r.leases.get(backend.LockID{Project: charge.Project, Key: key}).Lease
 	}
 
 	queue := waitline.NewQueue("")
 	hidesQueue := skipsLines && command.Poll.Gateway == 0
 	if name := waitline.Name(command); name != "" && !hidesQueue {
-		queue = r.queueOf(store.LockID{Project: charge.Project, Key: name})
+		queue = r.queueOf(backend.LockID{Project: charge.Project, Key: name})
 	}
 
 	// Make the decision and record its changes for later requests and the commit.
@@ -161,10 +161,10 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 		r.setCounts(&charge, o.Quota.Counts)
 	}
 	for i, key := range keys {
-		r.updateLease(store.LockID{Project: charge.Project, Key: key}, o.Leases[i], command, o.Decision.Lease)
+		r.updateLease(backend.LockID{Project: charge.Project, Key: key}, o.Leases[i], command, o.Decision.Lease)
 	}
 	for _, n := range o.Notices {
-		r.released = append(r.released, notification(store.LockID{Project: charge.Project, Key: n.Key})+" "+n.Waiter)
+		r.released = append(r.released, notification(backend.LockID{Project: charge.Project, Key: n.Key})+" "+n.Waiter)
 	}
 	return o, nil
 }
@@ -172,7 +172,7 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 // updateLease stores a lock's state after a command, including whether a request is waiting for the lock. If one is,
 // the lock's release is announced even if its wait queue is empty. The waiter may have no place in the queue, because the
 // queue was full or a wrapper around the store hides it.
-func (r *records) updateLease(lock store.LockID, after lockcore.Lease, command lockcore.Command, result lockcore.Result) {
+func (r *records) updateLease(lock backend.LockID, after lockcore.Lease, command lockcore.Command, result lockcore.Result) {
 	before := r.leases.get(lock)
 	stillAwaited := before.awaited && before.FencingToken == after.FencingToken
 	refusedBy := result.Verdict == lockcore.LockHeld && result.Held() && result.FencingToken == after.FencingToken
@@ -185,7 +185,7 @@ func (r *records) updateLease(lock store.LockID, after lockcore.Lease, command l
 }
 
 // setLease stores a lease and updates its project's lease count.
-func (r *records) setLease(lock store.LockID, l lease) {
+func (r *records) setLease(lock backend.LockID, l lease) {
 	if r.now.Before(r.leases.get(lock).FreeAt()) {
 		r.projects[lock.Project].leases--
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -38,8 +38,8 @@ func writeKeys(project uuid.UUID, locks ...string) []string {
 // hashTag returns the prefix of a project's keys. The braces put them all in the same cluster slot.
 func hashTag(project uuid.UUID) string { return "{" + project.String() + "}" }
 
-func parseLeaseKey(key string) (lock store.LockID, ok bool) {
+func parseLeaseKey(key string) (lock backend.LockID, ok bool) {
 	id, name, ok := strings.Cut(strings.TrimPrefix(key, "{"), "}:lease:")
 	project, err := uuid.Parse(id)
-	return store.LockID{Project: project, Key: name}, ok && err == nil
+	return backend.LockID{Project: project, Key: name}, ok && err == nil
 }

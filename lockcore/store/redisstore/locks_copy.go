@@ -11,12 +11,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 )
 
-var _ store.Copier = (*Store)(nil)
+var _ backend.Copier = (*Store)(nil)
 
 var (
 	//go:embed lua/export.lua
@@ -25,10 +26,10 @@ var (
 	importScript string
 )
 
-// Export implements store.Copier. It scans all keys for leases and fencing counters. It can't rely on the per-project
+// Export implements backend.Copier. It scans all keys for leases and fencing counters. It can't rely on the per-project
 // sorted sets, because they omit leases in format 1.
-func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
-	all := store.NewSnapshot()
+func (s *Store) Export(ctx context.Context) (backend.Snapshot, error) {
+	all := backend.NewSnapshot()
 	if only, ok := s.client.(*redis.Client); ok && s.redirects(ctx, only) {
 		return all, errOneNode // otherwise this node's keys would be mistaken for the whole store
 	}
@@ -74,7 +75,7 @@ func (s *Store) Inspect(ctx context.Context) (now time.Time, replica bool, err e
 }
 
 // addExported adds a reply from export.lua to a snapshot.
-func addExported(all store.Snapshot, key string, reply *redis.Cmd) error {
+func addExported(all backend.Snapshot, key string, reply *redis.Cmd) error {
 	record, err := reply.Text()
 	if err != nil {
 		return convertError(err)
@@ -101,8 +102,8 @@ func parseRecord(record string) (lockcore.Lease, error) {
 	return lease, cmp.Or(err, r.err)
 }
 
-// Import implements store.Copier.
-func (s *Store) Import(ctx context.Context, part store.Snapshot) error {
+// Import implements backend.Copier.
+func (s *Store) Import(ctx context.Context, part backend.Snapshot) error {
 	hash, err := s.loadScript(ctx, importScript)
 	if err != nil {
 		return err
@@ -129,7 +130,7 @@ func (s *Store) Import(ctx context.Context, part store.Snapshot) error {
 	// The script returns "" or the key of a lock that has a conflicting lease.
 	for project, reply := range replies {
 		if lock := reply.Val(); lock != "" {
-			return fmt.Errorf("project %s, key %q: %w", project, lock, store.ErrConflict)
+			return fmt.Errorf("project %s, key %q: %w", project, lock, backend.ErrConflict)
 		}
 	}
 	return nil

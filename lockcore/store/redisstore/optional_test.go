@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
@@ -61,7 +62,7 @@ func TestCallers_AreBoundedAndCountedOnAFullServer(t *testing.T) {
 
 func TestExport_ReadsFormat1AndNamesDamagedRecords(t *testing.T) {
 	t.Parallel()
-	server, id, lease := redistest.Start(t), store.LockID{Project: uuid.New(), Key: "fence"}, storetest.Held(storetest.T)
+	server, id, lease := redistest.Start(t), backend.LockID{Project: uuid.New(), Key: "fence"}, storetest.Held(storetest.T)
 	s, client, key := openStore(t, server.URL()), server.Client(t), writeKeys(id.Project, id.Key)[3]
 	must(t, client.HSet(t.Context(), key, "owner", lease.Owner.String(), "fence", lease.FencingToken,
 		"expires", lease.ExpiresAt.UnixMilli(), "deadline", lease.Deadline().UnixMilli()).Err())

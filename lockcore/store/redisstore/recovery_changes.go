@@ -5,6 +5,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/protocol/slots"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -38,7 +39,7 @@ func (r *recovery) remember(attempts []*attempt, sent ledger.Generation) {
 // these can be restored after Redis loses data.
 func appendChanges(changes []ledger.Change, call *batcher.Call) []ledger.Change {
 	d := &call.Decision
-	lock := store.LockID{Project: call.Charge.Project, Key: slots.Key(call.Command.Key, d.Turn.Slot)}
+	lock := backend.LockID{Project: call.Charge.Project, Key: slots.Key(call.Command.Key, d.Turn.Slot)}
 	switch verdict := d.Lease.Verdict; {
 	case verdict == lockcore.Granted, verdict == lockcore.TakenOver, verdict == lockcore.Extended:
 		changes = append(changes, ledger.Lease(lock, call.Command.Owner, &d.Lease))

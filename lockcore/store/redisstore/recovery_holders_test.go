@@ -12,11 +12,11 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -62,13 +62,13 @@ func endPause(t testing.TB, server *redistest.Server, stores ...*Store) {
 
 // worker is a client of one lock, with its own lock token.
 type worker struct {
-	store.LockID
+	backend.LockID
 	owner uuid.UUID
 	lease lockcore.Result
 }
 
 func newWorker(project uuid.UUID) *worker {
-	return &worker{LockID: store.LockID{Project: project, Key: uuid.NewString()}, owner: uuid.New()}
+	return &worker{LockID: backend.LockID{Project: project, Key: uuid.NewString()}, owner: uuid.New()}
 }
 
 func (w *worker) rival() *worker { return &worker{LockID: w.LockID, owner: uuid.New()} }

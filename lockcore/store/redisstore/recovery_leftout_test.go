@@ -8,10 +8,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
@@ -131,7 +131,7 @@ func TestRestore_LimitsMemoryUsedByReleases(t *testing.T) {
 
 func TestReleaseCeiling_LeavesSpaceForTheReleases(t *testing.T) {
 	lease := ledger.DueChange{Change: ledger.Change{Version: ledger.Version{Owner: uuid.Max}}}
-	batch := []ledger.DueChange{lease, releaseOf(store.LockID{Key: "key"})}
+	batch := []ledger.DueChange{lease, releaseOf(backend.LockID{Key: "key"})}
 
 	for ceiling, want := range map[releaseCeiling]int64{allReleases: -1, noReleases: 0, 1000: 1000 - releaseSize - 3} {
 		if got := ceiling.before(batch); got != want {

@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 	"pgregory.net/rapid"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
@@ -33,7 +33,7 @@ func TestMerge_NewestVersionWinsInAnyOrder(t *testing.T) {
 		return written{ledger.Version{Fence: fence}, math.MaxInt64}
 	})
 	rapid.Check(t, func(t *rapid.T) {
-		versions, lock := rapid.SliceOfN(version, 1, 8).Draw(t, "versions"), store.LockID{Project: uuid.New(), Key: "key"}
+		versions, lock := rapid.SliceOfN(version, 1, 8).Draw(t, "versions"), backend.LockID{Project: uuid.New(), Key: "key"}
 		k, l := writeKeys(lock.Project, lock.Key), ledger.New(1, func(uuid.UUID) string { return "" })
 		for _, v := range versions {
 			if err := client.Eval(t.Context(), restoreSource, k, 0, int64(allReleases), recordOf(v.Version)).Err(); err != nil {

@@ -9,12 +9,13 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/protocol/slots"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// lineTests are the tests for a store.LineKeeper. They check that the Go and Lua versions agree.
+// lineTests are the tests for a backend.LineKeeper. They check that the Go and Lua versions agree.
 var lineTests = []test{
 	{"a release reserves the lock for the first waiter", testReservation},
 	{"a free lock is for the waiter in front", testFreeLockInOrder},
@@ -338,7 +339,7 @@ func testReturn(t *testing.T, d *driver) {
 }
 
 func testWaiters(t *testing.T, d *driver) {
-	reader, ok := store.As[store.LineReader](d.Store)
+	reader, ok := store.As[backend.LineReader](d.Store)
 	if !ok {
 		skipIfCustom(t, d.Store, "the store can't say who waits")
 	}
@@ -346,14 +347,14 @@ func testWaiters(t *testing.T, d *driver) {
 	w[0].end(false) // still listed, because it's about to poll again
 	w[1].givesUp(0)
 
-	for key, want := range map[string][]store.Waiter{
+	for key, want := range map[string][]backend.Waiter{
 		"key": {
 			{Fingerprint: w[0].command.Waiter, Since: d.now},
 			{Fingerprint: w[2].command.Waiter, Since: d.now.Add(2 * time.Microsecond)},
 		},
 		"key.slot-1": nil,
 	} {
-		got, err := reader.Waiters(t.Context(), store.LockID{Project: d.project, Key: key}, d.now)
+		got, err := reader.Waiters(t.Context(), backend.LockID{Project: d.project, Key: key}, d.now)
 		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("%s has the waiters %v, %v; want %v", key, got, err, want)
 		}

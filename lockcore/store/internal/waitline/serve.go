@@ -9,6 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/protocol/slots"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/internal/marks"
@@ -76,8 +77,8 @@ func CountWaiters(locks []store.Lock, recordOf func(name string) string, now tim
 	}
 }
 
-// Waiters implements store.LineReader, given the lock's encoded wait queue.
-func Waiters(record, key string, now time.Time) (all []store.Waiter) {
+// Waiters implements backend.LineReader, given the lock's encoded wait queue.
+func Waiters(record, key string, now time.Time) (all []backend.Waiter) {
 	_, slot := slots.Split(key)
 	ms := now.UnixMilli()
 	l := open(record, ms)
@@ -85,7 +86,7 @@ func Waiters(record, key string, now time.Time) (all []store.Waiter) {
 	for i := range l.places {
 		p := &l.places[i]
 		if p.canUse(slot) && (l.isPresent(p, ms) || p.isBetweenPolls(ms)) {
-			all = append(all, store.Waiter{Fingerprint: p.waiter, Since: time.UnixMicro(p.ticket).UTC()})
+			all = append(all, backend.Waiter{Fingerprint: p.waiter, Since: time.UnixMicro(p.ticket).UTC()})
 		}
 	}
 	return all

@@ -3,8 +3,8 @@ package ledger
 import (
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // Version is one state of a lock's record. It's either a lease or a release. A release ends all leases with fencing
@@ -21,19 +21,19 @@ func (v *Version) IsRelease() bool { return v.Owner == uuid.Nil }
 
 // Change is a new version of a lock's record.
 type Change struct {
-	Lock store.LockID
+	Lock backend.LockID
 	Version
 }
 
 // Lease returns the change that grants or extends a lease.
-func Lease(lock store.LockID, owner uuid.UUID, l *lockcore.Result) Change {
+func Lease(lock backend.LockID, owner uuid.UUID, l *lockcore.Result) Change {
 	return Change{lock, Version{
 		Owner: owner, Holder: l.Holder, Fence: l.FencingToken, Expires: l.ExpiresAt.UnixMilli(), Acquired: l.AcquiredAt.UnixMilli(),
 	}}
 }
 
 // Release returns the change that ends a lease.
-func Release(lock store.LockID, ended *lockcore.Result) Change {
+func Release(lock backend.LockID, ended *lockcore.Result) Change {
 	return Change{lock, Version{Fence: ended.FencingToken, Expires: ended.ExpiresAt.UnixMilli()}}
 }
 

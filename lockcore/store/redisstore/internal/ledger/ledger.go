@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 )
 
 const (
@@ -26,15 +26,15 @@ type Ledger struct {
 	seed      maphash.Seed
 
 	mu        sync.Mutex
-	entries   map[store.LockID]*entry
+	entries   map[backend.LockID]*entry
 	holders   [4096]string // recent holder names, indexed by hash; see intern
 	writes    uint64       // see Stats.Writes
 	forgotten uint64       // see Stats.Forgotten
 	sweptAt   int64        // time of the last sweep, in microseconds
 
-	reviews Generation                  // number of reviews so far
-	latest  map[string]review           // the last review of each primary
-	due     map[store.LockID]Generation // locks that may need restoring, and the review that flagged each
+	reviews Generation                    // number of reviews so far
+	latest  map[string]review             // the last review of each primary
+	due     map[backend.LockID]Generation // locks that may need restoring, and the review that flagged each
 }
 
 // New returns a ledger that tracks at most limit locks. The primaryOf function returns the primary that currently owns
@@ -42,7 +42,7 @@ type Ledger struct {
 func New(limit int, primaryOf func(project uuid.UUID) string) *Ledger {
 	return &Ledger{
 		limit: limit, primaryOf: primaryOf, seed: maphash.MakeSeed(),
-		entries: map[store.LockID]*entry{}, latest: map[string]review{}, due: map[store.LockID]Generation{},
+		entries: map[backend.LockID]*entry{}, latest: map[string]review{}, due: map[backend.LockID]Generation{},
 	}
 }
 
@@ -103,7 +103,7 @@ func (l *Ledger) NoteRemoteRelease(release Change) {
 
 // add records a version of a lock unless the ledger already has a newer one. It copies the strings, because they point
 // into a request or reply.
-func (l *Ledger) add(lock store.LockID, e entry) {
+func (l *Ledger) add(lock backend.LockID, e entry) {
 	l.writes++
 	old := l.entries[lock]
 	if old == nil {
@@ -154,8 +154,8 @@ func (l *Ledger) evict(now int64) {
 // leastNeeded picks an entry to evict from a small random sample. It prefers a release or an ended lease, because
 // forgetting a release at worst keeps a lock held for too long. Otherwise it picks the oldest lease, which is the most
 // likely to have been renewed or released through another gateway.
-func (l *Ledger) leastNeeded(now int64) (_ store.LockID, isLease bool) {
-	sample := make([]store.LockID, 0, evictionSample)
+func (l *Ledger) leastNeeded(now int64) (_ backend.LockID, isLease bool) {
+	sample := make([]backend.LockID, 0, evictionSample)
 	for lock, e := range l.entries {
 		if !e.isLease(now) {
 			return lock, false
@@ -165,7 +165,7 @@ func (l *Ledger) leastNeeded(now int64) (_ store.LockID, isLease bool) {
 		}
 	}
 
-	return slices.MinFunc(sample, func(a, b store.LockID) int { return cmp.Compare(l.entries[a].at, l.entries[b].at) }), true
+	return slices.MinFunc(sample, func(a, b backend.LockID) int { return cmp.Compare(l.entries[a].at, l.entries[b].at) }), true
 }
 
 // Sweep drops the entries whose leases have all ended. now is in microseconds. Sweep does nothing if it ran recently.
@@ -174,7 +174,7 @@ func (l *Ledger) Sweep(now int64) {
 	defer l.mu.Unlock()
 	if max(now-l.sweptAt, l.sweptAt-now) >= sweepInterval { // the clock may have gone back
 		l.sweptAt = now
-		maps.DeleteFunc(l.entries, func(_ store.LockID, e *entry) bool { return e.isOver(now) })
+		maps.DeleteFunc(l.entries, func(_ backend.LockID, e *entry) bool { return e.isOver(now) })
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 )
 
 // second is one second in microseconds. These tests give expiry times in whole seconds.
@@ -27,11 +27,11 @@ func newLedger(limit int) *Ledger {
 }
 
 func lease(key string, fence, expires int64) Change {
-	return Change{store.LockID{Key: key}, Version{Owner: owner, Fence: fence, Expires: expires * 1000}}
+	return Change{backend.LockID{Key: key}, Version{Owner: owner, Fence: fence, Expires: expires * 1000}}
 }
 
 func release(key string, fence, expires int64) Change {
-	return Change{store.LockID{Key: key}, Version{Fence: fence, Expires: expires * 1000}}
+	return Change{backend.LockID{Key: key}, Version{Fence: fence, Expires: expires * 1000}}
 }
 
 // at returns the Origin of a command that ran at the given time in epoch 1.
@@ -169,7 +169,7 @@ func TestReview_MarksPossiblyLostChangesForRestore(t *testing.T) {
 		"short lease is kept":           {[]Change{long, short}, intact(1, made+1), 2 * second, "a released 7", false},
 		"short lease was released":      {[]Change{long, short, release("a", 8, 5)}, Epoch{ID: 9}, 30 * second, "a released 8", false},
 		"long lease would have ended":   {[]Change{long, short}, Epoch{ID: 9}, ended, "", false},
-		"project is on another primary": {[]Change{{store.LockID{Project: elsewhere}, long.Version}}, Epoch{ID: 9}, 0, "", false},
+		"project is on another primary": {[]Change{{backend.LockID{Project: elsewhere}, long.Version}}, Epoch{ID: 9}, 0, "", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger(3)
@@ -344,7 +344,7 @@ func TestAcknowledge_CopiesStringsAndInternsHolderNames(t *testing.T) {
 		c.Holder = reply[4:]
 		l.Acknowledge(at(1), c)
 	}
-	a, b := l.entries[store.LockID{Key: "a"}].Holder, l.entries[store.LockID{Key: "b"}].Holder
+	a, b := l.entries[backend.LockID{Key: "a"}].Holder, l.entries[backend.LockID{Key: "b"}].Holder
 	if a != "cron-3" || unsafe.StringData(a) != unsafe.StringData(b) || unsafe.StringData(a) == unsafe.StringData(reply[4:]) { //nolint:gosec // only compared
 		t.Errorf("got holders %q and %q, want both to share one copy of cron-3 that doesn't point into the reply", a, b)
 	}

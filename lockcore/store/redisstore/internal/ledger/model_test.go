@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 )
 
 // TestModel_GatewaysThatSeeDifferentEpochs runs three gateways against a primary that restarts and loses data. Replies
@@ -103,7 +103,7 @@ func (w *simulation) decide(g *gateway) {
 		w.ending[v.Fence] = true
 		delete(w.records, key)
 	}
-	g.replies = append(g.replies, reply{Origin{g.Generation(), w.epoch.ID, w.now}, Change{store.LockID{Key: key}, v}})
+	g.replies = append(g.replies, reply{Origin{g.Generation(), w.epoch.ID, w.now}, Change{backend.LockID{Key: key}, v}})
 }
 
 const shortTTL = 3000 // in milliseconds
@@ -111,7 +111,7 @@ const shortTTL = 3000 // in milliseconds
 // shorten renews a lease with a shorter TTL, and tells all gateways, as commit.lua does.
 func (w *simulation) shorten(key string, v Version) Version {
 	for _, g := range w.gateways {
-		g.NoteRemoteRelease(Change{store.LockID{Key: key}, Version{Fence: 1, Expires: v.Expires}})
+		g.NoteRemoteRelease(Change{backend.LockID{Key: key}, Version{Fence: 1, Expires: v.Expires}})
 	}
 
 	v.Expires = w.now/1000 + shortTTL

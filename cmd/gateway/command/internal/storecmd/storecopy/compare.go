@@ -6,14 +6,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/storage/backend"
 )
 
 // conflicts lists the locks that have different leases in the two stores.
 func conflicts(source, target content) (found []string) {
 	for id, lease := range source.Leases {
 		other := target.Leases[id]
-		if _, err := store.MergeLease(other, lease, target.at); err != nil {
+		if _, err := backend.MergeLease(other, lease, target.at); err != nil {
 			found = append(found, fmt.Sprintf("%s, held by %q", describe(id), other.Holder))
 		}
 	}
@@ -64,7 +64,9 @@ func missing(want, got content) (found []string) {
 	return found
 }
 
-func describe(id store.LockID) string { return fmt.Sprintf("project %s, lock %q", id.Project, id.Key) }
+func describe(id backend.LockID) string {
+	return fmt.Sprintf("project %s, lock %q", id.Project, id.Key)
+}
 
 // list returns the first few names, each on a new line.
 func list(names []string) string {

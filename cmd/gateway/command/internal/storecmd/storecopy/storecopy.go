@@ -19,6 +19,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -27,7 +28,7 @@ import (
 // Store is the source or the target of a copy.
 type Store interface {
 	store.Store
-	store.Copier
+	backend.Copier
 }
 
 // Totals counts the records that were copied and verified.
@@ -115,7 +116,7 @@ func clock(ctx context.Context, s Store) (now time.Time, standby bool, err error
 
 // content is a snapshot of a store, with the store's time when it was taken.
 type content struct {
-	store.Snapshot
+	backend.Snapshot
 	at      time.Time
 	standby bool
 }
@@ -145,7 +146,7 @@ func readBoth(ctx context.Context, from, to Store) (source, target content, err 
 }
 
 // write imports a snapshot into the target in batches, printing progress at most once per second.
-func write(ctx context.Context, to Store, all store.Snapshot, progress io.Writer) error {
+func write(ctx context.Context, to Store, all backend.Snapshot, progress io.Writer) error {
 	var copied int
 	var reported time.Time
 
@@ -165,11 +166,11 @@ func write(ctx context.Context, to Store, all store.Snapshot, progress io.Writer
 }
 
 // split divides a snapshot into batches for Import: counters first, then leases. It groups leases by project to save round trips.
-func split(all store.Snapshot) iter.Seq[store.Snapshot] {
-	byProject := func(a, b store.LockID) int { return bytes.Compare(a.Project[:], b.Project[:]) }
-	return func(yield func(store.Snapshot) bool) {
+func split(all backend.Snapshot) iter.Seq[backend.Snapshot] {
+	byProject := func(a, b backend.LockID) int { return bytes.Compare(a.Project[:], b.Project[:]) }
+	return func(yield func(backend.Snapshot) bool) {
 		for projects := range slices.Chunk(slices.Collect(maps.Keys(all.Fences)), partSize) {
-			part := store.NewSnapshot()
+			part := backend.NewSnapshot()
 			for _, project := range projects {
 				part.Fences[project] = all.Fences[project]
 			}
@@ -179,7 +180,7 @@ func split(all store.Snapshot) iter.Seq[store.Snapshot] {
 		}
 
 		for locks := range slices.Chunk(slices.SortedFunc(maps.Keys(all.Leases), byProject), partSize) {
-			part := store.NewSnapshot()
+			part := backend.NewSnapshot()
 			for _, id := range locks {
 				part.Fences[id.Project] = all.Fences[id.Project]
 				part.Leases[id] = all.Leases[id]

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/storecmd/storecopy"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
@@ -28,7 +29,7 @@ type testStore struct {
 	*boltstore.Store
 	t            *testing.T
 	ahead        time.Duration
-	beforeImport func(store.Snapshot) error
+	beforeImport func(backend.Snapshot) error
 }
 
 func newStore(t *testing.T) *testStore {
@@ -37,7 +38,7 @@ func newStore(t *testing.T) *testStore {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() })
-	return &testStore{Store: s, t: t, beforeImport: func(store.Snapshot) error { return nil }}
+	return &testStore{Store: s, t: t, beforeImport: func(backend.Snapshot) error { return nil }}
 }
 
 func (s *testStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
@@ -46,7 +47,7 @@ func (s *testStore) Decide(ctx context.Context, charge ratelimit.Charge, command
 	return d, err
 }
 
-func (s *testStore) Import(ctx context.Context, part store.Snapshot) error {
+func (s *testStore) Import(ctx context.Context, part backend.Snapshot) error {
 	if err := s.beforeImport(part); err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func (s *testStore) do(op lockcore.Op, key string) {
 	}
 }
 
-func (s *testStore) content() store.Snapshot {
+func (s *testStore) content() backend.Snapshot {
 	all, err := s.Export(s.t.Context())
 	if err != nil {
 		s.t.Fatal(err)
@@ -69,16 +70,16 @@ func (s *testStore) content() store.Snapshot {
 }
 
 func TestCopy_CanBeRepeatedAfterAFailure(t *testing.T) {
-	from, to, want := newStore(t), newStore(t), store.NewSnapshot()
+	from, to, want := newStore(t), newStore(t), backend.NewSnapshot()
 	for i := range 1500 { // enough that leases and fencing counters each take several imports
 		want.Fences[uuid.New()], want.Fences[project] = int64(i+1), 7
-		want.Leases[store.LockID{Project: project, Key: strconv.Itoa(i)}] = storetest.Held(storetest.T)
+		want.Leases[backend.LockID{Project: project, Key: strconv.Itoa(i)}] = storetest.Held(storetest.T)
 	}
 	if err := from.Import(t.Context(), want); err != nil {
 		t.Fatal(err)
 	}
 	imports := 0
-	to.beforeImport = func(store.Snapshot) error {
+	to.beforeImport = func(backend.Snapshot) error {
 		if imports++; imports == 4 {
 			return store.ErrFull
 		}
@@ -98,8 +99,8 @@ func TestCopy_CanBeRepeatedAfterAFailure(t *testing.T) {
 }
 
 func TestCopy_ExplainsWhyItFailed(t *testing.T) {
-	during := func(to *testStore, do func(store.Snapshot)) {
-		to.beforeImport = func(part store.Snapshot) error {
+	during := func(to *testStore, do func(backend.Snapshot)) {
+		to.beforeImport = func(part backend.Snapshot) error {
 			do(part)
 			return nil
 		}
@@ -112,13 +113,13 @@ func TestCopy_ExplainsWhyItFailed(t *testing.T) {
 		"another lease": {func(_, to *testStore) { to.do(lockcore.Acquire, "a") }, `lock "a", held by "cron-3"`, 1},
 		"clock ahead":   {func(_, to *testStore) { to.ahead = time.Hour }, "synchronize the clocks", 0},
 		"acquire during the copy": {
-			func(from, to *testStore) { during(to, func(store.Snapshot) { from.do(lockcore.Acquire, "c") }) }, "the source changed", 2,
+			func(from, to *testStore) { during(to, func(backend.Snapshot) { from.do(lockcore.Acquire, "c") }) }, "the source changed", 2,
 		},
 		"release during the copy": {
-			func(from, to *testStore) { during(to, func(store.Snapshot) { from.do(lockcore.Release, "a") }) }, "the source changed", 2,
+			func(from, to *testStore) { during(to, func(backend.Snapshot) { from.do(lockcore.Release, "a") }) }, "the source changed", 2,
 		},
-		"lost leases":   {func(_, to *testStore) { during(to, func(s store.Snapshot) { clear(s.Leases) }) }, "has lost records", 0},
-		"lost counters": {func(_, to *testStore) { during(to, func(s store.Snapshot) { clear(s.Fences) }) }, "fencing counter", 2},
+		"lost leases":   {func(_, to *testStore) { during(to, func(s backend.Snapshot) { clear(s.Leases) }) }, "has lost records", 0},
+		"lost counters": {func(_, to *testStore) { during(to, func(s backend.Snapshot) { clear(s.Fences) }) }, "fencing counter", 2},
 	} {
 		from, to := newStore(t), newStore(t)
 		from.do(lockcore.Acquire, "a")

@@ -1,14 +1,6 @@
-package store
+package backend
 
-import (
-	"fmt"
-	"time"
-)
-
-// ErrRecovering means that the store may have lost data and the gateways are restoring leases. Recovery takes a few
-// seconds, during which the only lock requests served are renewals and releases by current holders. The error wraps
-// ErrNotApplied and ErrIsolated.
-var ErrRecovering = fmt.Errorf("%w: leases are being recovered (%w)", ErrNotApplied, ErrIsolated)
+import "time"
 
 // Recoverer is a Store that restores leases after its server loses data.
 type Recoverer interface {
