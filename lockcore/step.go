@@ -71,7 +71,7 @@ type Command struct {
 	// store may refuse such an acquire; see store.Refusal.
 	Remote bool
 
-	// The fields below are for stores that keep wait queues; see backend.LineKeeper. The Step function ignores them.
+	// The fields below are for the built-in stores, which keep wait queues. The Step function ignores them.
 
 	// Slots, if nonzero, is the number of slots N, at most 100. An acquire then takes one of the locks Key.slot-1
 	// through Key.slot-N instead of Key itself.

@@ -5,7 +5,7 @@ import "time"
 // nextInLine is the value of a reservation's Holder field.
 const nextInLine = "next in line"
 
-// Poll describes a request in a lock's wait queue. It's set only if the store is a backend.LineKeeper.
+// Poll describes a request in a lock's wait queue. It's set only for the built-in stores.
 //
 // With Acquire, the request joins the queue or keeps its existing place. With Release, it leaves the queue early. Such
 // a Release has no Owner and can end the waiter's reservation, but no other lease.

@@ -6,15 +6,14 @@ import (
 
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/setup/inuse"
-	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // checkInUse records in the store whether this gateway has a separate audit history or a registry, and checks whether
 // it lacks one that others use. Call it once both are open, so that an invalid URL records nothing.
 func (g *Gateway) checkInUse(hasKeeper bool) {
-	if record, ok := store.As[inuse.Record](g.rawStore); ok {
+	if g.backend != nil {
 		g.inUse = inuse.Start(inuse.Config{
-			Record: record, Parts: inuse.PartsOf(g.settings, hasKeeper), Timeout: g.settings.StoreTimeout, Logger: g.log,
+			Record: g.backend, Parts: inuse.PartsOf(g.settings, hasKeeper), Timeout: g.settings.StoreTimeout, Logger: g.log,
 			IsDown: func() bool { return g.breaker.Err() != nil },
 		})
 		g.closeLater(g.inUse)

@@ -16,7 +16,7 @@ type Options struct {
 	Released func(project uuid.UUID, key string) // called when a lock with waiters is released
 	Logger   *slog.Logger
 
-	// Reserved is called by a LineKeeper when it reserves a lock for a waiter or when a release ends a wait; see
+	// Reserved is called by a built-in store when it reserves a lock for a waiter or when a release ends a wait; see
 	// lockcore.Command.Waiter. The waiter's requests should then query the store. If Reserved is nil, Released is
 	// called instead.
 	Reserved func(project uuid.UUID, key, waiter string)

@@ -69,7 +69,7 @@ type Decision struct {
 	Lease lockcore.Result // zero if the quota was exceeded
 	Ended lockcore.Result // the lease that a release or force release ended, as a read would report it; zero if the lock was free
 	Page  *Page           // result of an admitted lockcore.List; otherwise nil
-	Turn  lockcore.Turn   // zero unless the store is a LineKeeper
+	Turn  lockcore.Turn   // zero unless the store keeps wait queues, as the built-in ones do
 
 	// Mark describes the record of a scheduled job's last success. It's zero unless the command sets lockcore.Job and
 	// the store supports jobs.

@@ -35,7 +35,7 @@ func TestLock_ShowsAnUnknownEndAsALowerBound(t *testing.T) {
 	f.want(lockPath(f.project, "report"), http.StatusOK, " or later, ")
 }
 
-type unreadableQueue struct{ backend.LineReader }
+type unreadableQueue struct{ backend.Backend }
 
 func (unreadableQueue) Waiters(context.Context, backend.LockID, time.Time) ([]backend.Waiter, error) {
 	return nil, errors.New("connection reset")
@@ -44,7 +44,7 @@ func (unreadableQueue) Waiters(context.Context, backend.LockID, time.Time) ([]ba
 func TestLock_ShowsWhyTheQueueIsMissing(t *testing.T) {
 	f := newFixture(t)
 	f.acquire("report", "cron-1")
-	f.console.Lines = unreadableQueue{}
+	f.console.Backend = unreadableQueue{}
 
 	f.want(lockPath(f.project, "report"), http.StatusOK, "cron-1", "Couldn't load the queue:</b> connection reset")
 }

@@ -55,7 +55,7 @@ type projectList struct {
 }
 
 // get returns a fresh listing, or the previous one if ctx is done first.
-func (p *projectList) get(ctx context.Context, lister backend.ProjectLister) *listing {
+func (p *projectList) get(ctx context.Context, lister backend.Backend) *listing {
 	if lister == nil {
 		return &listing{err: errNoList}
 	}
@@ -80,7 +80,7 @@ func (p *projectList) get(ctx context.Context, lister backend.ProjectLister) *li
 
 // read lists the store's projects into l. It may outlive the request, so it doesn't use the request's context, not even
 // for its values: Fiber apps reuse that context for other requests.
-func (p *projectList) read(lister backend.ProjectLister, l *listing) {
+func (p *projectList) read(lister backend.Backend, l *listing) {
 	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
 	defer cancel()
 
@@ -114,7 +114,7 @@ func (p *projectList) read(lister backend.ProjectLister, l *listing) {
 func (c *Console) listProjects(ctx context.Context) *listing {
 	ctx, cancel := context.WithTimeout(ctx, c.StoreTimeout)
 	defer cancel()
-	return c.list.get(ctx, c.Lister)
+	return c.list.get(ctx, c.Backend)
 }
 
 // projectsByLocks returns each known project once, in this order:

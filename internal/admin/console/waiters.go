@@ -39,7 +39,7 @@ type refusedClient struct {
 
 // readQueue reads the lock's queue. If the lock itself isn't held, it reads the queue for the lock's slots instead.
 func (c *Console) readQueue(ctx context.Context, data *lockData) {
-	if c.Lines == nil || data.Invalid != nil || data.Problem != nil {
+	if c.Backend == nil || data.Invalid != nil || data.Problem != nil {
 		return
 	}
 
@@ -49,7 +49,7 @@ func (c *Console) readQueue(ctx context.Context, data *lockData) {
 		data.WaitsForSlots = true
 	}
 
-	waiters, err := c.Lines.Waiters(ctx, lock, data.Lease.At)
+	waiters, err := c.Backend.Waiters(ctx, lock, data.Lease.At)
 	data.QueueProblem = err
 	for i, waiter := range waiters {
 		data.Queue = append(data.Queue, waitingClient{Waiter: waiter, Position: i + 1})

@@ -11,19 +11,18 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
 // fixedClock reads the queue at a fixed time so that waiters don't expire, however long the test takes.
 type fixedClock struct {
-	backend.LineReader
+	backend.Backend
 	now time.Time
 }
 
 func (c fixedClock) Waiters(ctx context.Context, lock backend.LockID, _ time.Time) ([]backend.Waiter, error) {
-	return c.LineReader.Waiters(ctx, lock, c.now)
+	return c.Backend.Waiters(ctx, lock, c.now)
 }
 
 // joinQueue adds a waiter to the lock's queue. The waiter's fingerprint is digit repeated 16 times.
@@ -36,8 +35,7 @@ func (f *fixture) joinQueue(key string, slots int, digit string) {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	reader, _ := store.As[backend.LineReader](f.store.Store)
-	f.console.Lines = fixedClock{reader, d.At}
+	f.console.Backend = fixedClock{backend.Of(f.store.Store), d.At}
 }
 
 func (f *fixture) logAcquire(key, digit, name, code string) {

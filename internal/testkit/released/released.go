@@ -69,16 +69,9 @@ func (a Acknowledged) locksByProject() map[uuid.UUID]int64 {
 	return counts
 }
 
-// Store is a store that can export all its contents.
-type Store interface {
-	store.Store
-	backend.Copier
-	backend.ProjectLister
-}
-
 // WantLeases checks that the store holds exactly the acknowledged leases and that they still work. The store's clock
 // must be set to a.End.
-func (a Acknowledged) WantLeases(t *testing.T, s Store) {
+func (a Acknowledged) WantLeases(t *testing.T, s backend.Backend) {
 	t.Helper()
 	if got, err := s.Export(t.Context()); err != nil || !maps.Equal(got.Leases, a.Leases) || !maps.Equal(got.Fences, a.Fences) {
 		t.Errorf("content %+v, %v; want %+v", got, err, a.Snapshot)

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// Export implements backend.Copier.
+// Export implements backend.Backend.
 func (s *Store) Export(context.Context) (backend.Snapshot, error) {
 	all := backend.NewSnapshot()
 	now := s.clock.read()
@@ -48,7 +48,7 @@ func readAll(bucket *bbolt.Bucket, decode func(id backend.LockID, record []byte)
 	})
 }
 
-// Import implements backend.Copier.
+// Import implements backend.Backend.
 func (s *Store) Import(_ context.Context, part backend.Snapshot) error {
 	return s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		merged, err := s.merge(tx, part)

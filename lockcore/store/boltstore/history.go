@@ -34,8 +34,6 @@ var notesBucket = []byte("notes")
 
 const notePrefix = "note:"
 
-var _ audit.Keeper = (*Store)(nil)
-
 // OpenHistory implements audit.Keeper. The history is stored next to the store file, with an ".audit" suffix. Usage and
 // lists go in a separate file with a ".usage" suffix.
 func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {

@@ -42,7 +42,7 @@ func (s *pgStore) list(ctx context.Context, project uuid.UUID, command lockcore.
 
 const countLeases = withClock + `SELECT id, ` + leasesHeld + ` FROM clock, gateway_locks.projects p WHERE last_fencing_token > 0`
 
-// Projects implements backend.ProjectLister.
+// Projects implements backend.Backend.
 func (s *pgStore) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 	held := map[uuid.UUID]int64{}
 	var b pgx.Batch

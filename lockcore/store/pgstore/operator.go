@@ -56,7 +56,7 @@ const (
 	exportFences = `SELECT id, last_fencing_token FROM gateway_locks.projects WHERE last_fencing_token > 0`
 )
 
-// Export implements backend.Copier. It reads the fencing counters after the leases. That way, no exported lease has a
+// Export implements backend.Backend. It reads the fencing counters after the leases. That way, no exported lease has a
 // higher fencing token than its project's counter, even if a gateway is still granting locks.
 func (s *pgStore) Export(ctx context.Context) (backend.Snapshot, error) {
 	snapshot := backend.NewSnapshot()
@@ -70,7 +70,7 @@ func (s *pgStore) Export(ctx context.Context) (backend.Snapshot, error) {
 	return snapshot, s.read(ctx, &b)
 }
 
-// Import implements backend.Copier. It imports the whole snapshot in one transaction.
+// Import implements backend.Backend. It imports the whole snapshot in one transaction.
 func (s *pgStore) Import(ctx context.Context, snapshot backend.Snapshot) error {
 	var wanted scope
 	for id := range snapshot.Fences {

@@ -17,8 +17,6 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 )
 
-var _ backend.Copier = (*Store)(nil)
-
 var (
 	//go:embed lua/export.lua
 	exportScript string
@@ -26,7 +24,7 @@ var (
 	importScript string
 )
 
-// Export implements backend.Copier. It scans all keys for leases and fencing counters. It can't rely on the per-project
+// Export implements backend.Backend. It scans all keys for leases and fencing counters. It can't rely on the per-project
 // sorted sets, because they omit leases in format 1.
 func (s *Store) Export(ctx context.Context) (backend.Snapshot, error) {
 	all := backend.NewSnapshot()
@@ -102,7 +100,7 @@ func parseRecord(record string) (lockcore.Lease, error) {
 	return lease, cmp.Or(err, r.err)
 }
 
-// Import implements backend.Copier.
+// Import implements backend.Backend.
 func (s *Store) Import(ctx context.Context, part backend.Snapshot) error {
 	hash, err := s.loadScript(ctx, importScript)
 	if err != nil {

@@ -9,12 +9,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
-	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )
-
-var _ backend.ProjectLister = (*Store)(nil)
 
 // scanSize is the approximate number of keys scanned per round trip. Lock requests can run between pages.
 const scanSize = 1000
@@ -22,7 +19,7 @@ const scanSize = 1000
 // nowScript returns the time in milliseconds. It runs after clock.lua.
 const nowScript = `local seconds, micros = clock() return string.format('%d', seconds * 1000 + math.floor(micros / 1000))`
 
-// Projects implements backend.ProjectLister. It finds projects by scanning for their fencing counters, which exist in
+// Projects implements backend.Backend. It finds projects by scanning for their fencing counters, which exist in
 // every version of the storage format.
 func (s *Store) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 	projects := map[uuid.UUID]int64{}

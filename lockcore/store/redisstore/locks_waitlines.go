@@ -11,9 +11,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/internal/waitline"
 )
 
-var _ backend.LineReader = (*Store)(nil)
-
-// Waiters implements backend.LineReader.
+// Waiters implements backend.Backend.
 func (s *Store) Waiters(ctx context.Context, lock backend.LockID, now time.Time) ([]backend.Waiter, error) {
 	record, err := s.client.Get(ctx, hashTag(lock.Project)+":line:"+waitline.NameOf(lock.Key)).Result()
 	if err != nil && !errors.Is(err, redis.Nil) {

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// lineTests are the tests for a backend.LineKeeper. They check that the Go and Lua versions agree.
+// lineTests are the tests for a backend.Backend. They check that the Go and Lua versions agree.
 var lineTests = []test{
 	{"a release reserves the lock for the first waiter", testReservation},
 	{"a free lock is for the waiter in front", testFreeLockInOrder},
@@ -339,7 +339,7 @@ func testReturn(t *testing.T, d *driver) {
 }
 
 func testWaiters(t *testing.T, d *driver) {
-	reader, ok := store.As[backend.LineReader](d.Store)
+	reader, ok := store.As[backend.Backend](d.Store)
 	if !ok {
 		skipIfCustom(t, d.Store, "the store can't say who waits")
 	}

@@ -77,7 +77,7 @@ func CountWaiters(locks []store.Lock, recordOf func(name string) string, now tim
 	}
 }
 
-// Waiters implements backend.LineReader, given the lock's encoded wait queue.
+// Waiters implements backend.Backend, given the lock's encoded wait queue.
 func Waiters(record, key string, now time.Time) (all []backend.Waiter) {
 	_, slot := slots.Split(key)
 	ms := now.UnixMilli()

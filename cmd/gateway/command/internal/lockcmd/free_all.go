@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/serverenv"
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/text/humanize"
-	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // locksFreeAll implements "gateway locks free-all". It frees a project's locks directly in the store, bypassing the gateway.
@@ -39,7 +39,7 @@ func locksFreeAll(ctx context.Context, env cli.Env, args []string) error {
 		return err
 	}
 
-	freed, err := opened.(store.Freer).FreeAll(ctx, project) //nolint:errcheck,forcetypeassert // all our stores are Freers
+	freed, err := backend.Of(opened).FreeAll(ctx, project)
 	if err = errors.Join(err, opened.Close()); err != nil {
 		return fmt.Errorf("freed %d %s, then failed: %w", freed, humanize.Plural(freed, "lock"), err)
 	}

@@ -7,16 +7,15 @@ import (
 	"strings"
 	"time"
 
-	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/directstore"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/internal/text/spelling"
-	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/stores"
 )
 
@@ -58,7 +57,7 @@ func runningGateways(ctx context.Context, env cli.Env) ([]string, error) {
 		}
 		defer locks.Close() //nolint:errcheck // it was only read
 
-		keeper, _ = store.As[audit.Keeper](locks) // all our stores are Keepers
+		keeper = backend.Of(locks)
 	}
 
 	records, err := history.OpenToRead(keeper)

@@ -6,14 +6,15 @@ import (
 	"io"
 
 	"github.com/project-locks/gateway/internal/setup/inuse"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // copyInUse copies the record of whether the gateways use a separate audit history or a registry. Those settings are
 // most likely to be forgotten during a move.
 func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) error {
-	source, _ := store.As[inuse.Record](from) // all our stores are Records
-	target, _ := store.As[inuse.Record](to)
+	source := backend.Of(from)
+	target := backend.Of(to)
 
 	names, err := source.InUse(ctx)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
@@ -70,7 +71,7 @@ func (c customer) withStore(url string, use func(store.Store)) {
 func (c customer) withUsage(url string, use func(usage.Storage)) {
 	c.t.Helper()
 	c.withStore(url, func(s store.Store) {
-		keeper, _ := store.As[audit.Keeper](s)
+		keeper := backend.Of(s)
 		opened, err := keeper.OpenHistory(audit.Retention{})
 		c.must(err)
 		defer func() { c.must(opened.Close()) }()

@@ -25,12 +25,6 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Store is the source or the target of a copy.
-type Store interface {
-	store.Store
-	backend.Copier
-}
-
 // Totals counts the records that were copied and verified.
 type Totals struct{ Leases, Projects int }
 
@@ -39,7 +33,7 @@ const partSize = 1000
 
 // Copy copies all leases and fencing counters, then rereads both stores to verify the result. It copies nothing if the
 // target has a different lease for any of the locks. It reports each step to progress.
-func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, error) {
+func Copy(ctx context.Context, from, to backend.Backend, progress io.Writer) (Totals, error) {
 	if err := to.Ping(ctx); err != nil { // don't ping the source: it can be copied even if it's full or evicts keys
 		return Totals{}, fmt.Errorf("the target isn't ready: %w", err)
 	}
@@ -82,7 +76,7 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 }
 
 // checkClocks returns an error if the target would expire leases earlier than their holders expect.
-func checkClocks(ctx context.Context, from, to Store) error {
+func checkClocks(ctx context.Context, from, to backend.Backend) error {
 	targetTime, _, err := clock(ctx, to) // read the target first, so that a slow reply can't make it seem ahead
 	if err != nil {
 		return fmt.Errorf("reading the target: %w", err)
@@ -106,7 +100,7 @@ type inspector interface {
 }
 
 // clock returns a store's current time, even if the store is read-only.
-func clock(ctx context.Context, s Store) (now time.Time, standby bool, err error) {
+func clock(ctx context.Context, s backend.Backend) (now time.Time, standby bool, err error) {
 	if i, ok := store.As[inspector](s); ok {
 		return i.Inspect(ctx)
 	}
@@ -122,7 +116,7 @@ type content struct {
 }
 
 // read takes a snapshot of a store.
-func read(ctx context.Context, s Store) (c content, err error) {
+func read(ctx context.Context, s backend.Backend) (c content, err error) {
 	if c.Snapshot, err = s.Export(ctx); err != nil {
 		return c, err
 	}
@@ -135,7 +129,7 @@ func read(ctx context.Context, s Store) (c content, err error) {
 	return c, err
 }
 
-func readBoth(ctx context.Context, from, to Store) (source, target content, err error) {
+func readBoth(ctx context.Context, from, to backend.Backend) (source, target content, err error) {
 	if source, err = read(ctx, from); err != nil {
 		return source, target, fmt.Errorf("reading the source: %w", err)
 	}
@@ -146,7 +140,7 @@ func readBoth(ctx context.Context, from, to Store) (source, target content, err 
 }
 
 // write imports a snapshot into the target in batches, printing progress at most once per second.
-func write(ctx context.Context, to Store, all backend.Snapshot, progress io.Writer) error {
+func write(ctx context.Context, to backend.Backend, all backend.Snapshot, progress io.Writer) error {
 	var copied int
 	var reported time.Time
 
@@ -193,7 +187,7 @@ func split(all backend.Snapshot) iter.Seq[backend.Snapshot] {
 }
 
 // verify checks that the target contains everything that was copied and that the source hasn't changed.
-func verify(ctx context.Context, from, to Store, copied content) error {
+func verify(ctx context.Context, from, to backend.Backend, copied content) error {
 	source, target, err := readBoth(ctx, from, to)
 	if err != nil {
 		return fmt.Errorf("the copy couldn't be verified; run the command again: %w", err)
