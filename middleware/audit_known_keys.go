@@ -29,10 +29,10 @@ func (a *Audit) tracksRefusal(r *Record) bool {
 	return false
 }
 
-// identifyRefusedKey records the owner of the Bearer token for a request that was refused before authentication, for
-// example by auth: deny. It affects only the audit line. The receiver may be nil.
-func (a *Admission) identifyRefusedKey(c *fasthttp.RequestCtx, r *Record) {
-	if wasChecked := r.sentCredential != nil; a == nil || wasChecked {
+// IdentifyRefusedKey records the owner of the Bearer token for a request that was refused before authentication, for
+// example by auth: deny. It affects only the audit line.
+func (a *Admission) IdentifyRefusedKey(c *fasthttp.RequestCtx, r *Record) {
+	if wasChecked := r.sentCredential != nil; wasChecked {
 		return
 	}
 	credential := cutBearer(c.Request.Header.PeekAll(fiber.HeaderAuthorization))

@@ -34,7 +34,7 @@ func endStreams(t *testing.T, setting string, count int, like *Record, end strea
 
 		a.write(c, &r)
 		r.account.Charged = credits
-		(*streamRecorder)(&r).Report(c, &end)
+		r.ReportStream(c, &end)
 	}
 
 	if err := a.Close(t.Context()); err != nil {

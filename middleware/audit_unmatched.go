@@ -31,7 +31,9 @@ func (a *Audit) writeUnmatched(c *fasthttp.RequestCtx, r *Record) {
 		return
 	}
 
-	r.admission.identifyRefusedKey(c, r)
+	if r.admission != nil {
+		r.admission.IdentifyRefusedKey(c, r)
+	}
 	e := a.event(c, r)
 	e.Method = humanize.Truncate(r.Method, maxAuditedName)
 	e.Path = unmatchedPath(&c.Request.Header)

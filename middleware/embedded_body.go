@@ -73,7 +73,7 @@ func (g *guardedRequest) watchBody() {
 		setHeaderLines(&request.Header, identity)
 	}
 	if needsLock {
-		g.body.checkLease = (*streamRecorder)(g.record).FollowFence()
+		g.body.checkLease = g.first.Locks.FollowFence(g.record)
 	}
 	request.SetBodyStream(g.body, length)
 }

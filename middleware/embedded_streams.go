@@ -146,10 +146,9 @@ func (s *hostStream) report(end *streamend.End) {
 	s.isReported = true
 
 	g := s.request
-	recorder := (*streamRecorder)(g.record)
-	recorder.Settle(0)
+	g.record.SettleStream(0)
 	if end != nil {
-		recorder.Report(g.request, end)
+		g.record.ReportStream(g.request, end)
 	}
 	g.release()
 	g.first.shared.streams.remove(s)

@@ -79,7 +79,7 @@ func (w *watchedGateway) restart(secret []byte) {
 }
 
 func (w *watchedGateway) monitor() *traffic.Monitor {
-	return w.observer.Load().Admission.trafficMonitor()
+	return w.observer.Load().Admission.TrafficMonitor()
 }
 
 // send sends a request and returns the response status. headers holds name-value pairs.
@@ -98,7 +98,7 @@ func (w *watchedGateway) send(respond api, method, path string, headers ...strin
 	r := o.begin(c)
 	defer c.ResetUserValues()
 
-	if err := w.forward(c, o.Admission, respond); err != nil {
+	if err := w.forward(c, o.Admission.(*Admission), respond); err != nil { //nolint:errcheck // set by start
 		writeProblem(c, toProblem(err))
 	}
 	o.end(c, r, time.Now())
