@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
@@ -24,7 +25,7 @@ var (
 const maxHeaderLines = 256 // bounds memory use, since a parsed header is many times larger than its raw line
 
 var errManyLines = &Problem{
-	Status: fiber.StatusRequestHeaderFieldsTooLarge, Code: CodeHeadersTooLarge,
+	Status: fiber.StatusRequestHeaderFieldsTooLarge, Code: protocol.CodeHeadersTooLarge,
 	Text: fmt.Sprintf("The request has more than %d headers.", maxHeaderLines),
 }
 
@@ -89,7 +90,7 @@ func inspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 			hasLength = true
 		case IsHeader(name, fiber.HeaderTransferEncoding):
 			hasEncoding = true
-		case IsHeader(name, HeaderRequestID):
+		case IsHeader(name, protocol.HeaderRequestID):
 			has.RequestID = true
 		case IsHeader(name, fiber.HeaderAuthorization):
 			has.Authorization = true
@@ -97,7 +98,7 @@ func inspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 			has.Connection = true
 		case IsHeader(name, fiber.HeaderUpgrade):
 			has.Upgrade = true
-		case IsHeader(name, HeaderFence):
+		case IsHeader(name, protocol.HeaderFence):
 			has.Fence = true
 		}
 	}

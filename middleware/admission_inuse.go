@@ -5,6 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/setup/inuse"
 	"github.com/project-locks/gateway/lockcore"
 )
@@ -31,7 +32,7 @@ func (a *Admission) unlessRegistryIsMissing(err error) error {
 
 func missingSettingProblem(part inuse.Part) *Problem {
 	return &Problem{
-		Status: fasthttp.StatusServiceUnavailable, Code: CodeUnavailable, Outcome: "not_applied",
+		Status: fasthttp.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Outcome: "not_applied",
 		Text: "This gateway refused the request because it was started without " + part.Variable + ", which gateways on its store have used. " +
 			"Its operator must set that variable; see the gateway's log.",
 	}

@@ -4,6 +4,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
@@ -20,7 +21,7 @@ func (o Observer) freeUnreadBodies(handle fasthttp.RequestHandler) fasthttp.Requ
 		}
 
 		if o.isOwn(c.Request.Header.RequestURI()) {
-			stream.ReadAhead(MaxBody)
+			stream.ReadAhead(protocol.MaxBody)
 		}
 
 		handle(c)

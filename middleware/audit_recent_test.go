@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/audit/auditlog"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 // lookup queries the audit lines.
@@ -52,12 +53,12 @@ func TestAuditQuery_UnknownOrInvalidRequestID(t *testing.T) {
 		body   string
 	}{
 		"an unused id":    {"request_id=" + uuid.NewString(), 200, "[\n]\n"},
-		"no id":           {"", 400, CodeInvalidRequest},
-		"an empty id":     {"request_id=", 400, CodeInvalidRequest},
-		"part of an id":   {"request_id=6ba7b810", 400, CodeInvalidRequest},
-		"an id in braces": {"request_id={6ba7b810-9dad-41d1-80b4-00c04fd430c9}", 400, CodeInvalidRequest},
-		"a quote":         {`request_id=6ba7b810-9dad-41d1-80b4-00c04fd430c"`, 400, CodeInvalidRequest},
-		"two ids":         {"request_id=" + uuid.NewString() + "&request_id=" + uuid.NewString(), 400, CodeInvalidRequest},
+		"no id":           {"", 400, protocol.CodeInvalidRequest},
+		"an empty id":     {"request_id=", 400, protocol.CodeInvalidRequest},
+		"part of an id":   {"request_id=6ba7b810", 400, protocol.CodeInvalidRequest},
+		"an id in braces": {"request_id={6ba7b810-9dad-41d1-80b4-00c04fd430c9}", 400, protocol.CodeInvalidRequest},
+		"a quote":         {`request_id=6ba7b810-9dad-41d1-80b4-00c04fd430c"`, 400, protocol.CodeInvalidRequest},
+		"two ids":         {"request_id=" + uuid.NewString() + "&request_id=" + uuid.NewString(), 400, protocol.CodeInvalidRequest},
 	} {
 		t.Run(name, func(t *testing.T) {
 			status, contentType, body := f.lookup(c.query)

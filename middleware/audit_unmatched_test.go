@@ -11,6 +11,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
@@ -37,7 +38,7 @@ func TestAudit_RecordsUnmatchedPathWithoutChargingIt(t *testing.T) {
 
 	e := events[0]
 	got := [...]any{e.RequestID, e.ProjectID, e.Operation, e.Method, e.Path, e.Status, e.Code}
-	want := [...]any{id, f.project.String(), telemetry.None, "POST", "/locks/reports/daily/lease", 404, CodeNotFound}
+	want := [...]any{id, f.project.String(), telemetry.None, "POST", "/locks/reports/daily/lease", 404, protocol.CodeNotFound}
 	if got != want {
 		t.Errorf("event for an unmatched path: got %v, want %v", got, want)
 	}

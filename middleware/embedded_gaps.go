@@ -7,6 +7,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/project-locks/gateway/internal/policy/routing"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 // A guard on a prefix, as in app.Use("/members", guard), is meant for every later handler that serves such a path. But
@@ -17,7 +18,7 @@ import (
 // So each later handler first checks that the request has passed the guards that cover its path.
 
 var errSkippedGuard = &Problem{
-	Status: fiber.StatusInternalServerError, Code: CodeInternal,
+	Status: fiber.StatusInternalServerError, Code: protocol.CodeInternal,
 	Text: "The request wasn't handled, because the app's router skipped an access check; see the app's log.",
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/quota"
 )
 
@@ -37,7 +38,7 @@ func wasReset(response *fasthttp.Response) bool { return response.LocalAddr() !=
 func (g *guardedRequest) finishHeaders(response *fasthttp.Response, status int) {
 	host, own := &response.Header, &g.request.Response.Header
 	if wasReset(response) {
-		addIfAbsent(host, own, HeaderRequestID)
+		addIfAbsent(host, own, protocol.HeaderRequestID)
 	}
 
 	for _, names := range quotaHeaders {

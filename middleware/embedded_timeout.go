@@ -10,6 +10,8 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 // When fasthttp.TimeoutHandler ends a request, fasthttp sends another response and abandons the request's context to the
@@ -40,7 +42,7 @@ func (g *guardedRequest) recordTimeout() {
 	g.isTimedOut = true
 	if g.record.Code == "" {
 		g.request.SetStatusCode(fiber.StatusGatewayTimeout)
-		g.record.Code = CodeUpstreamTimeout
+		g.record.Code = protocol.CodeUpstreamTimeout
 		g.record.Reason = fmt.Sprintf("the app's timeout ended the request with status %d", g.host.LastTimeoutErrorResponse().StatusCode())
 	}
 }

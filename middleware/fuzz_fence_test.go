@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 var fenceSyntax = regexp.MustCompile(`^([\w.:-]+)=\+?0*([1-9]\d*)$`)
@@ -16,7 +18,7 @@ var fenceSyntax = regexp.MustCompile(`^([\w.:-]+)=\+?0*([1-9]\d*)$`)
 func FuzzReadFence(f *testing.F) {
 	for _, seed := range []string{
 		"report=1797499052964521", "a.b:c-d_e=1", "a=+07", "a=0", "a=-1", "a=0x1", "a=1_0", "a=1=2", "a =1", "=1", "..=1", "a/b=1", "a", "",
-		"a=9223372036854775807", "a=9223372036854775808", "a=1\na=1", "a=1, b=2", strings.Repeat("k", MaxKey+1) + "=1",
+		"a=9223372036854775807", "a=9223372036854775808", "a=1\na=1", "a=1, b=2", strings.Repeat("k", protocol.MaxKey+1) + "=1",
 	} {
 		f.Add(seed)
 	}
@@ -27,7 +29,7 @@ func FuzzReadFence(f *testing.F) {
 		}
 		var c fasthttp.RequestCtx
 		for value := range strings.SplitSeq(values, "\n") {
-			c.Request.Header.Add(HeaderFence, value)
+			c.Request.Header.Add(protocol.HeaderFence, value)
 		}
 		key, token, err := readFence(&c)
 
@@ -35,7 +37,7 @@ func FuzzReadFence(f *testing.F) {
 		var wantToken int64
 		if parts := fenceSyntax.FindStringSubmatch(values); parts != nil {
 			number, _ := new(big.Int).SetString(parts[2], 10)
-			if number.IsInt64() && len(parts[1]) <= MaxKey && parts[1] != "." && parts[1] != ".." {
+			if number.IsInt64() && len(parts[1]) <= protocol.MaxKey && parts[1] != "." && parts[1] != ".." {
 				wantKey, wantToken = parts[1], number.Int64()
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/hooks"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
@@ -59,7 +60,7 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 	r.trafficInfo.isByFindCredential = hooks.Of(c).CredentialResult().HasStopped
 }
 
-func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, CodeInternal) }
+func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, protocol.CodeInternal) }
 
 // setHookError records that a hook ended the request.
 func (r *Record) setHookError(byHook *hooks.Error) {

@@ -8,22 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-)
-
-// These headers tell the API about a verified credential.
-const (
-	HeaderProjectID = "X-Volcano-Project-Id"
-	HeaderRole      = "X-Volcano-Role"
-	HeaderKeyID     = "X-Volcano-Key-Id"
-	HeaderUserID    = "X-Volcano-User-Id"
-
-	HeaderIssuer      = "X-Volcano-Issuer"             // the token's issuer, from the policy; user ids are unique only per issuer
-	HeaderPermissions = "X-Volcano-Permissions"        // a comma-separated list; * stands for all permissions
-	HeaderExpires     = "X-Volcano-Credential-Expires" // a time in RFC 3339 format
-	HeaderSuspended   = "X-Volcano-Project-Suspended"  // "true" for a suspended project, otherwise absent
-	HeaderPlan        = "X-Volcano-Plan"               // the project's plan, if it has one and the policy has send_plan: true
-
-	HeaderFenceExpires = "X-Volcano-Fence-Expires" // expiry time of the lease in HeaderFence
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 // AppendIdentity appends the header lines that tell the API what the gateway has verified: the caller, its lease and
@@ -31,10 +16,10 @@ const (
 func (r *Record) AppendIdentity(b []byte, sendsPlan bool) []byte {
 	b = r.appendCaller(b, sendsPlan)
 	if !r.FencedUntil.IsZero() {
-		b = appendHeader(b, HeaderFence, r.LockKey+"="+strconv.FormatInt(r.FencingToken, 10))
-		b = appendHeader(b, HeaderFenceExpires, string(r.ExpiresAt))
+		b = appendHeader(b, protocol.HeaderFence, r.LockKey+"="+strconv.FormatInt(r.FencingToken, 10))
+		b = appendHeader(b, protocol.HeaderFenceExpires, string(r.ExpiresAt))
 	}
-	return appendHeader(b, HeaderRequestID, r.RequestID)
+	return appendHeader(b, protocol.HeaderRequestID, r.RequestID)
 }
 
 // appendCaller appends the headers that describe the caller's identity and restrictions.
@@ -44,31 +29,31 @@ func (r *Record) appendCaller(b []byte, sendsPlan bool) []byte {
 		return b
 	}
 
-	b = appendHeader(b, HeaderProjectID, r.ProjectID)
-	b = appendHeader(b, HeaderRole, string(caller.Kind))
+	b = appendHeader(b, protocol.HeaderProjectID, r.ProjectID)
+	b = appendHeader(b, protocol.HeaderRole, string(caller.Kind))
 	if caller.KeyID != "" {
-		b = appendHeader(b, HeaderKeyID, caller.KeyID)
+		b = appendHeader(b, protocol.HeaderKeyID, caller.KeyID)
 	}
 	if caller.UserID != "" {
-		b = appendHeader(b, HeaderUserID, caller.UserID)
+		b = appendHeader(b, protocol.HeaderUserID, caller.UserID)
 	}
 	if caller.Issuer != "" {
-		b = appendHeader(b, HeaderIssuer, caller.Issuer)
+		b = appendHeader(b, protocol.HeaderIssuer, caller.Issuer)
 	}
 
 	if len(caller.Permissions) > 0 || caller.Kind == auth.ServiceRole {
 		b = appendPermissions(b, caller.Permissions)
 	}
 	if !caller.ExpiresAt.IsZero() {
-		b = append(b, HeaderExpires+": "...)
+		b = append(b, protocol.HeaderExpires+": "...)
 		b = caller.ExpiresAt.UTC().AppendFormat(b, time.RFC3339)
 		b = append(b, "\r\n"...)
 	}
 	if caller.Policy.Suspended {
-		b = appendHeader(b, HeaderSuspended, "true")
+		b = appendHeader(b, protocol.HeaderSuspended, "true")
 	}
 	if sendsPlan && caller.Policy.Plan != "" {
-		b = append(b, HeaderPlan+": "...)
+		b = append(b, protocol.HeaderPlan+": "...)
 		b = appendEncoded(b, caller.Policy.Plan)
 		b = append(b, "\r\n"...)
 	}
@@ -77,7 +62,7 @@ func (r *Record) appendCaller(b []byte, sendsPlan bool) []byte {
 }
 
 func appendPermissions(b []byte, permissions []string) []byte {
-	b = append(b, HeaderPermissions+": "...)
+	b = append(b, protocol.HeaderPermissions+": "...)
 	for i, permission := range permissions {
 		if i > 0 {
 			b = append(b, ',')

@@ -9,6 +9,8 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 // Freeing is an operator's request to force-release one lease.
@@ -43,7 +45,7 @@ func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 	app.Server().Handler(&c)
 	defer c.ResetUserValues() // calls Record.Close, as fasthttp does after a real request
 
-	requestID = string(c.Response.Header.Peek(HeaderRequestID))
+	requestID = string(c.Response.Header.Peek(protocol.HeaderRequestID))
 	if c.Response.StatusCode() == fiber.StatusNoContent {
 		return requestID, nil
 	}

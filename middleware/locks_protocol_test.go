@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -136,7 +137,7 @@ func TestProtocol_LockTokenIsNeverTheRequestID(t *testing.T) {
 		f := newFixture(t, released)
 		response, _ := f.sendAs(id, http.MethodDelete, "/locks/a/lease", "")
 
-		got := response.Header.Get(HeaderRequestID)
+		got := response.Header.Get(protocol.HeaderRequestID)
 		if response.StatusCode != http.StatusNoContent || uuid.Validate(got) != nil || strings.EqualFold(got, id) {
 			t.Errorf("release with the token as its id: got %d with the id %q, want 204 with a new id", response.StatusCode, got)
 		}

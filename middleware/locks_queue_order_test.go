@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -106,10 +107,10 @@ func TestQueue_ReleaseByAWaiterEndsItsWaitImmediately(t *testing.T) {
 		<-w.acquire(owner, "")
 		front, hidden, behind := w.acquire(first, "wait=50"), w.acquire(quitter, "wait=50"), w.acquire(uuid.New(), "wait=50")
 
-		if got := <-w.send(pipe(), "DELETE", quitter, ""); got.body["code"] != CodeOwnershipLost {
-			t.Errorf("release by a waiter: got %v, want code %s", got, CodeOwnershipLost)
+		if got := <-w.send(pipe(), "DELETE", quitter, ""); got.body["code"] != protocol.CodeOwnershipLost {
+			t.Errorf("release by a waiter: got %v, want code %s", got, protocol.CodeOwnershipLost)
 		}
-		if got := <-hidden; got.body["code"] != CodeLockHeld || got.after != 0 || got.retry != "1" {
+		if got := <-hidden; got.body["code"] != protocol.CodeLockHeld || got.after != 0 || got.retry != "1" {
 			t.Errorf("request that was still waiting: got %v with Retry-After %s, want lock_held immediately with Retry-After 1", got, got.retry)
 		}
 
@@ -272,7 +273,7 @@ func TestQueue_PollsReportTheRemainingTime(t *testing.T) {
 }
 
 func TestSlots_ValidatesRequests(t *testing.T) {
-	long := strings.Repeat("k", MaxKey-len(".slot-9"))
+	long := strings.Repeat("k", protocol.MaxKey-len(".slot-9"))
 	testBothStores(t, func(t *testing.T, w *waitingTest) {
 		for _, c := range []struct{ method, key, slots, location, problem string }{
 			{method: "POST", key: "build", slots: "3", location: "/locks/build.slot-1/lease"},

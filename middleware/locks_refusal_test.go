@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -24,8 +25,8 @@ func TestRefusal_TellsTheStoreWhoAsksAndTheClientWhatToDo(t *testing.T) {
 		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/locks/a/lease", strings.NewReader(`{"ttl_seconds":30}`))
 		request.Header.Set("Authorization", "Bearer "+f.key)
 		request.Header.Set("Content-Type", "application/json")
-		request.Header.Set(HeaderLockToken, uuid.NewString())
-		request.Header.Set(HeaderRequestID, uuid.NewString())
+		request.Header.Set(protocol.HeaderLockToken, uuid.NewString())
+		request.Header.Set(protocol.HeaderRequestID, uuid.NewString())
 		request.Header.Set("X-Forwarded-For", forwardedFor)
 		response, err := f.app.Test(request, -1)
 		if err != nil {

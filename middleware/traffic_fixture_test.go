@@ -20,6 +20,7 @@ import (
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/policy/routing"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
@@ -119,7 +120,7 @@ func (w *watchedGateway) forward(c *fasthttp.RequestCtx, a *Admission, respond a
 	}
 
 	status := respond(r)
-	codes := map[int]string{eventcode.StatusClientLeft: "client_left", http.StatusBadGateway: CodeUpstream, http.StatusGatewayTimeout: CodeUpstreamTimeout}
+	codes := map[int]string{eventcode.StatusClientLeft: "client_left", http.StatusBadGateway: protocol.CodeUpstream, http.StatusGatewayTimeout: protocol.CodeUpstreamTimeout}
 	if code, isOwn := codes[status]; isOwn {
 		return &Problem{Status: status, Code: code, Text: "No response."}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/policy"
-	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/proxy"
 )
 
@@ -83,7 +83,7 @@ func TestIdentity_ComesOnlyFromTheCredential(t *testing.T) {
 			}
 			response := g.get("/a", lines...)
 			if c.want == nil {
-				if response.StatusCode != http.StatusUnauthorized || response.problem().Code != middleware.CodeUnauthorized || response.Header.Get("WWW-Authenticate") != "Bearer" || len(heads) > 0 {
+				if response.StatusCode != http.StatusUnauthorized || response.problem().Code != protocol.CodeUnauthorized || response.Header.Get("WWW-Authenticate") != "Bearer" || len(heads) > 0 {
 					t.Errorf("got status %d and body %s with %d requests forwarded, want a 401 with a Bearer challenge and none forwarded", response.StatusCode, response.body, len(heads))
 				}
 				return

@@ -19,9 +19,9 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // startChargingGateway starts a gateway that audits every request and charges 5 credits for it.
@@ -40,7 +40,7 @@ func (g *gateway) creditsFor(r response) (credits int64) {
 	g.t.Helper()
 	testkit.Eventually(g.t, "the request has an audit event", func() bool {
 		for _, line := range g.audit.Recent() {
-			if e, err := audit.ParseEntry(line); err == nil && e.RequestID == r.Header.Get(middleware.HeaderRequestID) {
+			if e, err := audit.ParseEntry(line); err == nil && e.RequestID == r.Header.Get(protocol.HeaderRequestID) {
 				credits = e.Credits
 				return true
 			}

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/middleware"
 )
 
 func TestErrors_SetAllowOriginAfterPanicOrParseError(t *testing.T) {
@@ -15,7 +15,7 @@ func TestErrors_SetAllowOriginAfterPanicOrParseError(t *testing.T) {
 	g.setPolicy("default: {requests_per_minute: 1}")
 	g.store.decide = func() (store.Decision, error) { panic("a bug") }
 	const page = "https://app.test"
-	cookies := "Cookie: " + strings.Repeat("x", middleware.MaxHeader)
+	cookies := "Cookie: " + strings.Repeat("x", protocol.MaxHeader)
 	for name, c := range map[string]struct{ first, second, status, allowed string }{
 		"panic": {
 			first: "Origin: " + page, second: "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.Anon}),

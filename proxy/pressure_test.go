@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // The test listener's size, and the thresholds that package shares derives from it.
@@ -59,7 +59,7 @@ func (g *hungGateway) fillTo(total int, request string) {
 func (r response) wantUnsent(t *testing.T, what string) {
 	t.Helper()
 	p := r.problem()
-	if r.StatusCode != http.StatusGatewayTimeout || p.Code != middleware.CodeUpstreamTimeout || !strings.Contains(p.Text, "was not sent") {
+	if r.StatusCode != http.StatusGatewayTimeout || p.Code != protocol.CodeUpstreamTimeout || !strings.Contains(p.Text, "was not sent") {
 		t.Errorf("%s got %d %s, want a 504 that says that it was not sent", what, r.StatusCode, r.body)
 	}
 }

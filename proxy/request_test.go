@@ -12,7 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 func TestRequest_TargetIsForwardedUnchanged(t *testing.T) {
@@ -70,7 +70,7 @@ func TestRequest_CannotChooseAnotherHost(t *testing.T) {
 		"GET /a HTTP/1.1\r\nHost: a,b\r\n\r\n",
 		"GET /a HTTP/1.1\r\nHost: \xc3\xa9\r\n\r\n",
 	} {
-		if response := g.do(request); response.StatusCode != http.StatusBadRequest || response.problem().Code != middleware.CodeInvalidRequest {
+		if response := g.do(request); response.StatusCode != http.StatusBadRequest || response.problem().Code != protocol.CodeInvalidRequest {
 			t.Errorf("%q: got status %d and body %s, want 400", request, response.StatusCode, response.body)
 		}
 	}
@@ -89,7 +89,7 @@ func TestRequest_CannotReachLocksOrLeaveTheBasePath(t *testing.T) {
 	} {
 		g := startGateway(t, upstream, func(s *configs.Settings) { s.Upstream.Path = base })
 		for _, target := range targets {
-			if response := g.get(target); response.StatusCode != http.StatusNotFound || response.problem().Code != middleware.CodeNotFound {
+			if response := g.get(target); response.StatusCode != http.StatusNotFound || response.problem().Code != protocol.CodeNotFound {
 				t.Errorf("GET %q: got status %d and body %s, want 404", target, response.StatusCode, response.body)
 			}
 		}
@@ -140,26 +140,26 @@ func TestRequest_ClientAndUpstreamGetTheSameID(t *testing.T) {
 	received := make(chan http.Header, 1)
 	upstream := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
 		received <- r.Header
-		w.Header().Set(middleware.HeaderRequestID, "set by the upstream")
+		w.Header().Set(protocol.HeaderRequestID, "set by the upstream")
 	})
 	g := startGateway(t, upstream)
 	id := uuid.NewString()
 	for name, headers := range map[string][]string{
-		"from the client":       {middleware.HeaderRequestID + ": " + id},
+		"from the client":       {protocol.HeaderRequestID + ": " + id},
 		"generated":             nil,
-		"with a similar header": {middleware.HeaderRequestID + ": " + id, "X_Volcano_Request_Id: other"},
-		"named in Connection":   {middleware.HeaderRequestID + ": " + id, "Connection: " + middleware.HeaderRequestID},
+		"with a similar header": {protocol.HeaderRequestID + ": " + id, "X_Volcano_Request_Id: other"},
+		"named in Connection":   {protocol.HeaderRequestID + ": " + id, "Connection: " + protocol.HeaderRequestID},
 	} {
-		returned := g.get("/", headers...).Header.Values(middleware.HeaderRequestID)
+		returned := g.get("/", headers...).Header.Values(protocol.HeaderRequestID)
 		if len(returned) != 1 || uuid.Validate(returned[0]) != nil || headers != nil && returned[0] != id {
 			t.Errorf("%s: the client got request IDs %q, want one UUID (its own, if it sent one)", name, returned)
 		}
 		forwarded := receive(t, received, name)
-		if ids := forwarded.Values(middleware.HeaderRequestID); len(ids) != 1 || ids[0] != returned[0] || len(forwarded["X_volcano_request_id"]) > 0 {
+		if ids := forwarded.Values(protocol.HeaderRequestID); len(ids) != 1 || ids[0] != returned[0] || len(forwarded["X_volcano_request_id"]) > 0 {
 			t.Errorf("%s: the upstream got headers %v, want only the request ID that the client got", name, forwarded)
 		}
 	}
-	if response := g.get("/", middleware.HeaderRequestID+": abc"); response.StatusCode != http.StatusBadRequest || len(received) > 0 {
+	if response := g.get("/", protocol.HeaderRequestID+": abc"); response.StatusCode != http.StatusBadRequest || len(received) > 0 {
 		t.Errorf("invalid request ID: got status %d with %d requests forwarded, want 400 and none", response.StatusCode, len(received))
 	}
 }

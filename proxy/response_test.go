@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
-	"github.com/project-locks/gateway/middleware"
 )
 
 func TestResponse_KeepsClientConnectionAlive(t *testing.T) {
@@ -92,7 +92,7 @@ func TestResponse_IsNotChunkedForHTTP10Client(t *testing.T) {
 	for _, path := range []string{"/", "/chunked"} {
 		for _, header := range []string{"", "Connection: keep-alive\r\n"} {
 			response := g.do("GET " + path + " HTTP/1.0\r\n" + header + "\r\n")
-			if response.body != "part one, part two" || response.err != nil || len(response.TransferEncoding) > 0 || len(response.Header.Values(middleware.HeaderRequestID)) != 1 {
+			if response.body != "part one, part two" || response.err != nil || len(response.TransferEncoding) > 0 || len(response.Header.Values(protocol.HeaderRequestID)) != 1 {
 				t.Errorf("GET %s with %q: got body %q, error %v and headers %v, want the whole body unchunked and one request ID", path, header, response.body, response.err, response.Header)
 			}
 		}
@@ -102,7 +102,7 @@ func TestResponse_IsNotChunkedForHTTP10Client(t *testing.T) {
 func TestResponse_ForwardsTrailers(t *testing.T) {
 	t.Parallel()
 	upstream := startUpstream(t, func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Trailer", "X-Sum, X-Absent, Content-Type, "+middleware.HeaderRequestID)
+		w.Header().Set("Trailer", "X-Sum, X-Absent, Content-Type, "+protocol.HeaderRequestID)
 		_, _ = io.WriteString(w, "body")
 		flush(w)
 		w.Header().Set("X-Sum", "42")
@@ -115,7 +115,7 @@ func TestResponse_ForwardsTrailers(t *testing.T) {
 	if response.Trailer.Get("X-Unannounced") != "yes" {
 		t.Errorf("an unannounced trailer was lost: %v", response.Trailer)
 	}
-	if response.Header.Get("X-Sum") != "" || len(response.Header.Values(middleware.HeaderRequestID)) != 1 {
+	if response.Header.Get("X-Sum") != "" || len(response.Header.Values(protocol.HeaderRequestID)) != 1 {
 		t.Errorf("got headers %v, want one request ID and no X-Sum", response.Header)
 	}
 }
@@ -211,10 +211,10 @@ func TestResponse_UpstreamErrorsBecome502(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			response := startGateway(t, c.upstream).get("/secret-path?q=secret-query", "X-Secret: secret-header")
-			if response.StatusCode != http.StatusBadGateway || response.problem().Code != middleware.CodeUpstream || !strings.Contains(response.problem().Text, c.want) {
+			if response.StatusCode != http.StatusBadGateway || response.problem().Code != protocol.CodeUpstream || !strings.Contains(response.problem().Text, c.want) {
 				t.Errorf("got status %d and body %s, want 502 with %q", response.StatusCode, response.body, c.want)
 			}
-			if strings.Contains(response.body, "secret") || response.Header.Get("Content-Type") != "application/json" || len(response.Header.Values(middleware.HeaderRequestID)) != 1 {
+			if strings.Contains(response.body, "secret") || response.Header.Get("Content-Type") != "application/json" || len(response.Header.Values(protocol.HeaderRequestID)) != 1 {
 				t.Errorf("got body %s and headers %v, want JSON with one request ID and no secrets", response.body, response.Header)
 			}
 		})

@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/policy"
-	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 const webSocketRequest = "GET /chat HTTP/1.1\r\nHost: x\r\nConnection: keep-alive, Upgrade\r\nUpgrade: WebSocket\r\nSec-WebSocket-Key: k\r\nSec-WebSocket-Version: 13\r\n\r\n"
@@ -293,7 +293,7 @@ func TestWebSocket_IsRefusedForSuspendedProject(t *testing.T) {
 	if response := g.get("/", bearer); response.StatusCode != http.StatusOK {
 		t.Errorf("ordinary request: got status %d, want 200", response.StatusCode)
 	}
-	if response := g.get("/", bearer, "Connection: Upgrade", "Upgrade: websocket"); response.StatusCode != http.StatusForbidden || response.problem().Code != middleware.CodeForbidden {
+	if response := g.get("/", bearer, "Connection: Upgrade", "Upgrade: websocket"); response.StatusCode != http.StatusForbidden || response.problem().Code != protocol.CodeForbidden {
 		t.Errorf("WebSocket: got status %d and body %s, want 403", response.StatusCode, response.body)
 	}
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/wait"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // slowLists delays each swap.
@@ -59,7 +58,7 @@ func startWithPendingWrites(rows lists.Storage, totals usage.Storage) *Records {
 	project := uuid.New()
 	r.Usage.Add(usage.Request{Time: time.Now(), Project: project})
 	r.Keys.Note(auth.Principal{Kind: auth.ServiceRole, Project: project, KeyID: "worker"}, false, time.Now())
-	r.Jobs.Note(middleware.JobNews{Project: project, Name: "report", At: time.Now(), Overdue: time.Hour})
+	r.Jobs.Note(jobs.News{Project: project, Name: "report", At: time.Now(), Overdue: time.Hour})
 	return r
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -18,7 +19,7 @@ func TestFree_ConfirmsALeaseThatWasAlreadyFreed(t *testing.T) {
 	f.log(audit.Event{RequestID: first, Time: time.Now(), Operation: "force_release", LockKey: "report", Status: 204, FencingToken: 7, KeyID: "key_1"})
 	f.acquire("report", "cron-2")
 	page := lockPath(f.project, "report")
-	changed := &middleware.Problem{Status: http.StatusPreconditionFailed, Code: middleware.CodeLockChanged}
+	changed := &middleware.Problem{Status: http.StatusPreconditionFailed, Code: protocol.CodeLockChanged}
 
 	for _, c := range []struct {
 		name, fence  string

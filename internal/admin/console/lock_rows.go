@@ -8,11 +8,11 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // contentionWindow is how long refused requests count as demand for a lock.
@@ -47,7 +47,7 @@ func splitMarks(rows []Row) (locks, marks []Row) {
 func refusedByLock(events []*audit.Entry) map[backend.LockID]int {
 	refused := map[backend.LockID]int{}
 	for _, e := range since(events, time.Now().Add(-contentionWindow)) {
-		if e.Code == middleware.CodeLockHeld {
+		if e.Code == protocol.CodeLockHeld {
 			refused[backend.LockID{Project: projectID(e), Key: mask.Name(e.LockKey)}]++
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/policy/limitdef"
-	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 // plotMinutes is the number of minutes in the lock quota chart.
@@ -65,7 +65,7 @@ func (m *Minute) count(events []*audit.Entry) {
 			continue
 		}
 		m.Used = max(m.Used, e.QuotaUsed)
-		if e.Code == middleware.CodeRateLimited {
+		if e.Code == protocol.CodeRateLimited {
 			m.Refused++
 		}
 	}

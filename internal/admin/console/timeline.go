@@ -6,7 +6,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/ownership"
-	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 // A timeline shows the latest maxPeriods leases and spans at least minTimelineSpan.
@@ -63,7 +63,7 @@ func newTimeline(all []*ownership.Period, events []*audit.Entry, now time.Time) 
 
 	var refused []time.Time
 	for _, e := range events {
-		if e.Code == middleware.CodeLockHeld {
+		if e.Code == protocol.CodeLockHeld {
 			refused = append(refused, e.End())
 		}
 	}

@@ -14,8 +14,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // use adds requests to the usage of the fixture's project.
@@ -81,7 +81,7 @@ func TestProject_ShowsItsLatestErrors(t *testing.T) {
 	var held []*audit.Entry // lock_held refusals must not push real errors off the list
 	for range 30 * maxErrors {
 		held = append(held, audit.NewEntry(audit.Event{
-			RequestID: uuid.NewString(), Time: time.Now(), ProjectID: f.project.String(), Operation: "acquire", LockKey: "a", Status: 409, Code: middleware.CodeLockHeld,
+			RequestID: uuid.NewString(), Time: time.Now(), ProjectID: f.project.String(), Operation: "acquire", LockKey: "a", Status: 409, Code: protocol.CodeLockHeld,
 		}))
 	}
 	historytest.Append(t, f.history, held...)

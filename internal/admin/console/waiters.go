@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/internal/storage/backend"
-	"github.com/project-locks/gateway/middleware"
 )
 
 const maxRefusedClients = 10 // clients listed on a lock's page
@@ -65,7 +65,7 @@ func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
 
 	known := map[string]requester{}
 	for _, e := range events {
-		if e.Code == middleware.CodeLockHeld {
+		if e.Code == protocol.CodeLockHeld {
 			known[e.Owner] = requesterOf(e)
 		}
 	}
@@ -89,7 +89,7 @@ func refusedClients(events []*audit.Entry, line []waitingClient) []refusedClient
 
 	found := map[requester]refusedClient{}
 	for _, e := range events {
-		if e.Code == middleware.CodeLockHeld && !waited[e.Owner] {
+		if e.Code == protocol.CodeLockHeld && !waited[e.Owner] {
 			who := requesterOf(e)
 			found[who] = refusedClient{who, found[who].Times + 1, e.End()}
 		}

@@ -9,9 +9,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/middleware"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -57,7 +57,7 @@ func TestLock_ListsWaitersInTheirOrder(t *testing.T) {
 		f.joinQueue("report", 0, digit)
 	}
 	for digit, name := range map[string]string{"2": "last-worker", "3": "first-worker", "4": "impatient", "5": "served"} {
-		f.logAcquire("report", digit, name, middleware.CodeLockHeld)
+		f.logAcquire("report", digit, name, protocol.CodeLockHeld)
 	}
 	f.logAcquire("report", "5", "served", "")
 
@@ -72,7 +72,7 @@ func TestLock_ListsWaitersForSlots(t *testing.T) {
 	f := newFixture(t)
 	f.acquire("build.slot-1", "holder")
 	f.joinQueue("build", 1, "1")
-	f.logAcquire("build", "1", "builder", middleware.CodeLockHeld)
+	f.logAcquire("build", "1", "builder", protocol.CodeLockHeld)
 
 	f.wantOrder(lockPath(f.project, "build.slot-1"), "Waiting clients", "builder")
 	f.wantOrder(lockPath(f.project, "build"), "Waiting for a slot", "builder", "!Refused clients")

@@ -9,7 +9,6 @@ import (
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/middleware"
 )
 
 const (
@@ -71,7 +70,7 @@ func (w *worker) work(d time.Duration) {
 }
 
 // result returns the report of a run that ends now: a failure if there is a reason, and otherwise a success.
-func (w *worker) result(reason string) middleware.JobNews {
+func (w *worker) result(reason string) News {
 	news := run("cron-1")
 	news.StartedAt = w.started
 	news.Failed = reason != ""

@@ -3,8 +3,6 @@ package jobs
 import (
 	"encoding/json"
 	"time"
-
-	"github.com/project-locks/gateway/middleware"
 )
 
 // record is the stored form of a row. It also represents a "part": an update that has yet to be merged into a job's row.
@@ -25,7 +23,7 @@ type record struct {
 }
 
 // recordOf converts the job information from a request into an update for the job's row.
-func recordOf(news middleware.JobNews) record {
+func recordOf(news News) record {
 	r := record{FirstAttempt: stored(news.At), lastStart: stored(news.StartedAt)}
 	if news.Begins {
 		r.lastStart = stored(news.At)

@@ -22,7 +22,7 @@ import (
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/clients/go/dialer"
 	"github.com/project-locks/gateway/internal/credential/mask"
-	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 const (
@@ -168,7 +168,7 @@ func (r call) refusal(response *http.Response, body []byte) error {
 	// request didn't reach a registry.
 	isListMissing := status == http.StatusNotFound && strings.HasPrefix(r.path, "/projects?")
 	switch {
-	case isListMissing || decoded.Code == middleware.CodeUpstream || decoded.Code == middleware.CodeUpstreamTimeout:
+	case isListMissing || decoded.Code == protocol.CodeUpstream || decoded.Code == protocol.CodeUpstreamTimeout:
 		return fmt.Errorf("status %d, so %w", status, ErrNoRegistry)
 	case status >= http.StatusInternalServerError && decoded.Outcome != "not_applied":
 		return r.withUnknownOutcome(err)

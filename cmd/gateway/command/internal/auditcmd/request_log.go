@@ -14,10 +14,10 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/internal/text/spelling"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // requestLog is a writer that converts JSON audit lines to short, human-readable text.
@@ -102,7 +102,7 @@ func result(e *audit.Entry) string {
 	left := humanize.ShortDuration(e.ExpiresAt.Time().Sub(e.End()).Round(time.Second))
 	read := e.Operation == lockcore.Read.String()
 	switch {
-	case e.Holder != "" && (read || e.Code == middleware.CodeLockHeld):
+	case e.Holder != "" && (read || e.Code == protocol.CodeLockHeld):
 		return "held by " + e.Holder + " for " + left + " more"
 	case !e.OK(), e.Begins != "", e.Operation == audit.Stream:
 		return auditlog.Result(e)

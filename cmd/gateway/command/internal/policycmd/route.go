@@ -20,8 +20,8 @@ import (
 	"github.com/project-locks/gateway/internal/policy/limitdef"
 	"github.com/project-locks/gateway/internal/policy/routekey"
 	"github.com/project-locks/gateway/internal/policy/routing"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // explainPath prints what the gateway does with a request for target from a project on the given plan. The sender is
@@ -77,7 +77,7 @@ func explainPath(env cli.Env, table io.Writer, pol *policy.Policy, target, plan 
 	}
 
 	lock := routekey.FillFromPath(route.Lock.Value, route.Prefix, path)
-	if err := middleware.CheckKey(lock); lock != "" && err != nil {
+	if err := protocol.CheckKey(lock); lock != "" && err != nil {
 		fmt.Fprintf(table, "Path %q is not forwarded: it gets 400, because route %s would require the lock %q. %v\n", path, route.Prefix, lock, err)
 		return nil
 	}
@@ -85,7 +85,7 @@ func explainPath(env cli.Env, table io.Writer, pol *policy.Policy, target, plan 
 	fmt.Fprintf(table, "Path %q is forwarded as %q\n", path, route.AppendTarget(nil, []byte(path)))
 	explainRoute(table, routes, route, plan, input.Clean(env.Environ["GATEWAY_UPSTREAM"]))
 	if lock != "" {
-		fmt.Fprintf(table, "The request needs the header %s: %s=FENCING_TOKEN, or it gets 428.\n", middleware.HeaderFence, lock)
+		fmt.Fprintf(table, "The request needs the header %s: %s=FENCING_TOKEN, or it gets 428.\n", protocol.HeaderFence, lock)
 	}
 	if lists.explain(table, &route.Effective) && from != nil {
 		fmt.Fprintln(table, from.atRoute(route, authDecider(routes, route)))

@@ -25,7 +25,6 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
-	"github.com/project-locks/gateway/middleware"
 )
 
 func TestStoreCopy_ReportsWhichArgumentIsInvalid(t *testing.T) {
@@ -73,9 +72,9 @@ func watchJobsIn(t *testing.T, path string, use func(*jobs.Watcher)) {
 
 func TestStoreCopy_PreservesJobMonitoring(t *testing.T) {
 	from, to, project := t.TempDir()+"/a", t.TempDir()+"/b", uuid.New()
-	success := func(name, worker string, ago time.Duration) middleware.JobNews {
+	success := func(name, worker string, ago time.Duration) jobs.News {
 		at := time.Now().Add(-ago)
-		return middleware.JobNews{Project: project, Name: name, At: at, Overdue: time.Hour, Worker: worker, StartedAt: at, EndedAt: at}
+		return jobs.News{Project: project, Name: name, At: at, Overdue: time.Hour, Worker: worker, StartedAt: at, EndedAt: at}
 	}
 	watchJobsIn(t, from, func(w *jobs.Watcher) {
 		w.Note(success("backup", "before the move", 2*time.Hour))

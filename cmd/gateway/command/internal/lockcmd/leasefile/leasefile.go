@@ -16,9 +16,9 @@ import (
 	"github.com/moby/sys/atomicwriter"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/storage/disk"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // maxSize is the maximum number of bytes read from a lease file.
@@ -39,7 +39,7 @@ func Read(path string) (lease locks.Detached, err error) {
 		return lease, fmt.Errorf("%s: %w", path, ErrNone)
 	}
 
-	if json.Unmarshal(text, &lease) != nil || middleware.CheckKey(lease.Key) != nil {
+	if json.Unmarshal(text, &lease) != nil || protocol.CheckKey(lease.Key) != nil {
 		return lease, fmt.Errorf("%s doesn't contain a lease: use a file from gateway locks acquire --save, or a new one", path)
 	}
 	return lease, nil

@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // NoWaitGiven is the value of Options.Wait when --wait is omitted. In that case, a job with --every waits for up to a
@@ -111,7 +111,7 @@ func CheckSlots(name string, count int) error {
 	if count < 1 || count > slots.Max {
 		return fmt.Errorf("--slots: must be 1 to %d", slots.Max)
 	}
-	if maxName := middleware.MaxKey - len(slots.Key("", count)); len(name) > maxName {
+	if maxName := protocol.MaxKey - len(slots.Key("", count)); len(name) > maxName {
 		return fmt.Errorf("--slots: the lock name must be at most %d characters", maxName)
 	}
 	return nil
@@ -139,8 +139,8 @@ func (o Options) checkJob() error {
 		return fmt.Errorf("--wait: must be less than %v, which is half of --every; otherwise a late run would count as the next scheduled run", o.Every/2)
 	case o.Overdue < 0 || o.Overdue > mark.MaxOverdue:
 		return errors.New("--overdue: must be 1s to 400d")
-	case len(o.Name+mark.Suffix) > middleware.MaxKey:
-		return fmt.Errorf("%s: the lock name must be at most %d characters", name, middleware.MaxKey-len(mark.Suffix))
+	case len(o.Name+mark.Suffix) > protocol.MaxKey:
+		return fmt.Errorf("%s: the lock name must be at most %d characters", name, protocol.MaxKey-len(mark.Suffix))
 	}
 	return nil
 }
