@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -12,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/internal/text/safecsv"
 )
 
-// eventColumns lists the CSV columns, named after the audit event's JSON fields. Scripts read them by position, so add
-// new columns at the end.
+// eventColumns lists the CSV columns, named after the audit event's JSON fields. Scripts read them by position, so the
+// order must not change. Fields that aren't listed follow, in the order of audit.Event.
 var eventColumns = []string{
 	"request_id", "summary", "requests", "dropped_events", "time",
 	"project_id", "key_id", "credential_kind", "old_secret", "user_id", "issuer",
@@ -28,25 +29,29 @@ var eventColumns = []string{
 
 // eventCSV prints events as CSV.
 type eventCSV struct {
-	out    safecsv.Writer
-	fields map[string][]int // audit.Event field indexes, by JSON name
+	out     safecsv.Writer
+	columns []string
+	fields  map[string][]int // audit.Event field indexes, by JSON name
 }
 
 func newEventCSV(out io.Writer) eventCSV {
-	c := eventCSV{safecsv.NewWriter(out), map[string][]int{}}
+	c := eventCSV{safecsv.NewWriter(out), slices.Clone(eventColumns), map[string][]int{}}
 	for field := range reflect.TypeFor[audit.Event]().Fields() {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		c.fields[name] = field.Index
+		if !slices.Contains(c.columns, name) {
+			c.columns = append(c.columns, name)
+		}
 	}
 
-	c.out.Write(eventColumns...)
+	c.out.Write(c.columns...)
 	return c
 }
 
 func (c eventCSV) print(e *audit.Entry) {
 	event := reflect.ValueOf(e.Event)
-	cells := make([]string, len(eventColumns))
-	for i, name := range eventColumns {
+	cells := make([]string, len(c.columns))
+	for i, name := range c.columns {
 		cells[i] = csvCell(event.FieldByIndex(c.fields[name]))
 	}
 	c.out.Write(cells...)

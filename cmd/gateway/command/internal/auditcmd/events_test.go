@@ -38,7 +38,7 @@ func TestEventCSV_KeepsItsColumnsInPlace(t *testing.T) {
 
 	fields := slices.Sorted(maps.Keys(printer.fields))
 	if columns := slices.Sorted(slices.Values(rows[0])); !slices.Equal(columns, fields) {
-		t.Errorf("each event field needs a column in eventColumns:\n got %q\nwant %q", columns, fields)
+		t.Errorf("each event field needs exactly one column:\n got %q\nwant %q", columns, fields)
 	}
 }
 
