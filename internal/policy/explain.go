@@ -3,7 +3,6 @@ package policy
 import (
 	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/google/uuid"
 
@@ -55,34 +54,3 @@ func override(inherited, own []Explanation) []Explanation {
 
 // Plans returns the sorted plan names.
 func (p *Policy) Plans() []string { return slices.Sorted(maps.Keys(p.orDefault().plans)) }
-
-func (l Limits) explain(source string) []Explanation {
-	number := func(limit int64) string {
-		if limit == 0 {
-			return limitdef.UnlimitedWord
-		}
-		return strconv.FormatInt(max(0, limit), 10)
-	}
-
-	all := []Explanation{
-		{limitdef.LocksPerMinute, number(l.LocksPerMinute), source},
-		{"holder_reserve", number(l.HolderReserve), source},
-		{limitdef.MaxLeases, number(l.MaxLeases), source},
-		{limitdef.RequestsPerMinute, number(l.RequestsPerMinute), source},
-		{limitdef.CallerPerMinute, number(l.CallerRequestsPerMinute), source},
-		{"when_store_unavailable", string(l.WhenUnavailable), source},
-		{limitdef.RequestsPerDay, number(l.RequestsPerDay), source},
-		{limitdef.RequestsPerMonth, number(l.RequestsPerMonth), source},
-		{limitdef.CallerPerDay, number(l.CallerRequestsPerDay), source},
-		{"when_usage_unavailable", string(l.WhenUsageUnavailable), source},
-		{"used_up_status", number(int64(l.UsedUpStatus)), source},
-		{limitdef.CreditsPerDay, number(l.CreditsPerDay), source},
-		{limitdef.CreditsPerMonth, number(l.CreditsPerMonth), source},
-		{"billing_day", number(int64(l.BillingDay)), source},
-		{limitdef.Burst, number(l.Burst), source},
-	}
-	for _, w := range l.windows.appendTo(nil) {
-		all = append(all, w.explain(source))
-	}
-	return all
-}

@@ -2,252 +2,160 @@ package policy
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
+	"net/http"
+	"strconv"
 
 	"go.yaml.in/yaml/v4"
 
 	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
 
-// This file warns about limits that don't work as intended once inheritance is taken into account.
+// Limits holds a project's rate limits and quotas. A zero field means the default.
+type Limits struct {
+	LocksPerMinute    int64           // lock requests per minute, up to MaxPerMinute
+	HolderReserve     int64           // extra successful renewals and releases per minute; negative means none
+	MaxLeases         int64           // maximum number of leases held concurrently
+	RequestsPerMinute int64           // forwarded requests per minute, up to MaxPerMinute; 0 means no limit
+	WhenUnavailable   WhenUnavailable // whether requests subject to a rate limit are forwarded while the store is unavailable
 
-// limitSection is a part of the policy that sets limits: a project, a plan or the default section.
-type limitSection struct {
-	path []string
-	line int
-	plan string
-	own  Limits // limits set in this section; zero fields are inherited
+	// CallerRequestsPerMinute limits forwarded requests per user, or per IP address for anon keys. It doesn't apply to
+	// service-role keys. Zero means no limit.
+	CallerRequestsPerMinute int64
+
+	// RequestsPerDay and RequestsPerMonth limit forwarded requests per UTC day and month. Zero means no limit.
+	RequestsPerDay, RequestsPerMonth int64
+
+	// CallerRequestsPerDay is like CallerRequestsPerMinute, but per UTC day. Zero means no limit.
+	CallerRequestsPerDay int64
+
+	// WhenUsageUnavailable controls what happens to forwarded requests while usage can't be read or written. It applies
+	// only if the project has a daily or monthly quota of requests or credits.
+	WhenUsageUnavailable WhenUnavailable
+
+	// UsedUpStatus is the HTTP status, 429 or 402, for requests over the project's daily or monthly quota. Requests
+	// over CallerRequestsPerDay always get 429.
+	UsedUpStatus int
+
+	// CreditsPerDay and CreditsPerMonth limit the credits spent per UTC day and month on routes that have a cost. Zero
+	// means no limit.
+	CreditsPerDay, CreditsPerMonth int64
+
+	// BillingDay is the day of the month, from 1 to 31, on which RequestsPerMonth and CreditsPerMonth reset. In months
+	// that are too short, they reset on the last day. Zero means the 1st.
+	BillingDay int
+
+	// Burst is the number of forwarded requests that a project may send to one gateway in a burst. Further requests are
+	// limited to the steady rate of RequestsPerMinute, which must be set for Burst to have any effect. Zero lets the
+	// project send a full minute's worth in one burst.
+	Burst int64
+
+	windows windowSet // rate limits for other periods; use [Project.AppendWindows] to include inherited ones
 }
 
-func (p *parser) recordLimits(n *yaml.Node, own Limits, plan string) {
-	if own != (Limits{}) {
-		p.limitSections = append(p.limitSections, limitSection{slices.Clone(p.path), n.Line, plan, own})
+var builtIn = Limits{
+	LocksPerMinute: DefaultLocksPerMinute, HolderReserve: noReserve, MaxLeases: DefaultMaxLeases,
+	WhenUnavailable: Allow, WhenUsageUnavailable: Allow, UsedUpStatus: http.StatusTooManyRequests,
+}
+
+// noReserve is the HolderReserve for holder_reserve: 0. A zero field would inherit a value instead.
+const noReserve = -1
+
+// inherit fills in the fields that aren't set. It runs for every request and must not allocate, so it doesn't use
+// limitTable.
+func (l *Limits) inherit(from Limits) {
+	l.LocksPerMinute = cmp.Or(l.LocksPerMinute, from.LocksPerMinute)
+	l.HolderReserve = cmp.Or(l.HolderReserve, from.HolderReserve)
+	l.MaxLeases = cmp.Or(l.MaxLeases, from.MaxLeases)
+	l.RequestsPerMinute = cmp.Or(l.RequestsPerMinute, from.RequestsPerMinute)
+	l.CallerRequestsPerMinute = cmp.Or(l.CallerRequestsPerMinute, from.CallerRequestsPerMinute)
+	l.RequestsPerDay = cmp.Or(l.RequestsPerDay, from.RequestsPerDay)
+	l.RequestsPerMonth = cmp.Or(l.RequestsPerMonth, from.RequestsPerMonth)
+	l.WhenUnavailable = cmp.Or(l.WhenUnavailable, from.WhenUnavailable)
+	l.CallerRequestsPerDay = cmp.Or(l.CallerRequestsPerDay, from.CallerRequestsPerDay)
+	l.WhenUsageUnavailable = cmp.Or(l.WhenUsageUnavailable, from.WhenUsageUnavailable)
+	l.UsedUpStatus = cmp.Or(l.UsedUpStatus, from.UsedUpStatus)
+	l.CreditsPerDay = cmp.Or(l.CreditsPerDay, from.CreditsPerDay)
+	l.CreditsPerMonth = cmp.Or(l.CreditsPerMonth, from.CreditsPerMonth)
+	l.BillingDay = cmp.Or(l.BillingDay, from.BillingDay)
+	l.Burst = cmp.Or(l.Burst, from.Burst)
+}
+
+// limitTable describes how to parse and explain each field of Limits, except for windows. Explanations are in this order.
+var limitTable = []limitField{
+	numberField(limitdef.LocksPerMinute, (*parser).limit, func(l *Limits) *int64 { return &l.LocksPerMinute }),
+	numberField("holder_reserve", (*parser).reserve, func(l *Limits) *int64 { return &l.HolderReserve }),
+	numberField(limitdef.MaxLeases, (*parser).limit, func(l *Limits) *int64 { return &l.MaxLeases }),
+	numberField(limitdef.RequestsPerMinute, (*parser).limit, func(l *Limits) *int64 { return &l.RequestsPerMinute }),
+	numberField(limitdef.CallerPerMinute, (*parser).limit, func(l *Limits) *int64 { return &l.CallerRequestsPerMinute }),
+	wordField("when_store_unavailable", (*parser).whenUnavailable, func(l *Limits) *WhenUnavailable { return &l.WhenUnavailable }),
+	numberField(limitdef.RequestsPerDay, (*parser).quota, func(l *Limits) *int64 { return &l.RequestsPerDay }),
+	numberField(limitdef.RequestsPerMonth, (*parser).quota, func(l *Limits) *int64 { return &l.RequestsPerMonth }),
+	numberField(limitdef.CallerPerDay, (*parser).quota, func(l *Limits) *int64 { return &l.CallerRequestsPerDay }),
+	wordField("when_usage_unavailable", (*parser).whenUnavailable, func(l *Limits) *WhenUnavailable { return &l.WhenUsageUnavailable }),
+	numberField("used_up_status", (*parser).usedUpStatus, func(l *Limits) *int { return &l.UsedUpStatus }),
+	numberField(limitdef.CreditsPerDay, (*parser).credits, func(l *Limits) *int64 { return &l.CreditsPerDay }),
+	numberField(limitdef.CreditsPerMonth, (*parser).credits, func(l *Limits) *int64 { return &l.CreditsPerMonth }),
+	numberField("billing_day", (*parser).billingDay, func(l *Limits) *int { return &l.BillingDay }),
+	numberField(limitdef.Burst, (*parser).limit, func(l *Limits) *int64 { return &l.Burst }),
+}
+
+// limitField is a row of limitTable.
+type limitField struct {
+	name   string // field name in the policy file
+	parse  func(p *parser, n *yaml.Node, into *Limits)
+	format func(*Limits) string
+}
+
+// numberField returns the row for a numeric field. An unset one is explained as unlimited.
+func numberField[T int | int64](name string, parse func(*parser, *yaml.Node) T, field func(*Limits) *T) limitField {
+	return limitField{
+		name:  name,
+		parse: func(p *parser, n *yaml.Node, into *Limits) { *field(into) = parse(p, n) },
+		format: func(l *Limits) string {
+			if number := int64(*field(l)); number != 0 {
+				return strconv.FormatInt(max(0, number), 10)
+			}
+			return limitdef.UnlimitedWord
+		},
 	}
 }
 
-// checkLimits warns about ineffective limits. It runs after the whole file is parsed, because a plan or the default
-// section may appear after the projects that inherit from it. It warns only where one of the fields involved is set.
-// Otherwise, a mistake in a plan would be reported again for each project on that plan.
-func (p *parser) checkLimits() {
-	costs := summarizeCosts(p.policy.routes)
-	for _, section := range p.limitSections {
-		all := section.own
-		all.inherit(p.policy.plans[section.plan])
-		all.inherit(p.policy.defaults)
-
-		p.path = section.path
-		project, caller := section.limits(all, p.policy.windowsOfPlan(section.plan))
-		p.checkReachable(section, project, costs)
-		p.checkReachable(section, caller, costs)
-		p.checkCallerRates(section, project, caller)
-		p.checkCallerDay(section, project, caller, costs)
-		p.checkRefusal(section, all)
-		p.checkBurst(section, all)
+// wordField returns the row for a field whose value is one of a few words.
+func wordField[T ~string](name string, parse func(*parser, *yaml.Node) T, field func(*Limits) *T) limitField {
+	return limitField{
+		name:   name,
+		parse:  func(p *parser, n *yaml.Node, into *Limits) { *field(into) = parse(p, n) },
+		format: func(l *Limits) string { return string(*field(l)) },
 	}
-	p.path = nil
 }
 
-// sectionLimit is a limit on forwarded requests that applies to a project, a plan or the default section.
-type sectionLimit struct {
-	field string
-	limit int64 // number of requests or credits; 0 means no limit
-	isOwn bool  // true if the section sets it, false if it's inherited
-}
-
-// limits returns the section's effective per-project and per-caller limits.
-func (section limitSection) limits(all Limits, inherited []Window) (project, caller []sectionLimit) {
-	add := func(field string, limit int64, isOwn bool) {
-		switch {
-		case limit == 0:
-		case limitdef.Of(field).Owner == limitdef.Caller:
-			caller = append(caller, sectionLimit{field, limit, isOwn})
-		default:
-			project = append(project, sectionLimit{field, limit, isOwn})
-		}
+// limits returns parsers for the fields shared by projects, plans and the default section, except for windows.
+func (p *parser) limits(into *Limits) fields {
+	known := make(fields, len(limitTable))
+	for _, field := range limitTable {
+		known[field.name] = func(n *yaml.Node) { field.parse(p, n, into) }
 	}
+	return known
+}
 
-	add(limitdef.RequestsPerMinute, all.RequestsPerMinute, section.own.RequestsPerMinute > 0)
-	add(limitdef.RequestsPerDay, all.RequestsPerDay, section.own.RequestsPerDay > 0)
-	add(limitdef.RequestsPerMonth, all.RequestsPerMonth, section.own.RequestsPerMonth > 0)
-	add(limitdef.CreditsPerDay, all.CreditsPerDay, section.own.CreditsPerDay > 0)
-	add(limitdef.CreditsPerMonth, all.CreditsPerMonth, section.own.CreditsPerMonth > 0)
-	add(limitdef.CallerPerMinute, all.CallerRequestsPerMinute, section.own.CallerRequestsPerMinute > 0)
-	add(limitdef.CallerPerDay, all.CallerRequestsPerDay, section.own.CallerRequestsPerDay > 0)
-
-	own := section.own.windows.appendTo(nil)
-	for _, w := range appendMerged(nil, own, inherited) {
-		add(w.Field(), w.Limit, slices.Contains(own, w))
+func (l Limits) explain(source string) []Explanation {
+	all := make([]Explanation, 0, len(limitTable))
+	for _, field := range limitTable {
+		all = append(all, Explanation{field.name, field.format(&l), source})
 	}
-	return project, caller
-}
-
-// costSummary summarizes the costs of billable requests.
-type costSummary struct {
-	limitdef.Costs
-	someAreFree bool // true if some billable requests can cost no credits
-	isEstimate  bool // true if a request can cost any amount, because some route has a cost_field
-}
-
-func summarizeCosts(routes []Route) (all costSummary) {
-	all.someAreFree = !slices.ContainsFunc(routes, func(r Route) bool { return r.Prefix == "/" }) // paths without a route are free
-	for _, route := range routes {
-		if isUsage := !route.Unbilled && route.hasProjects(); isUsage {
-			all.Add(route.Cost)
-			all.someAreFree = all.someAreFree || route.Cost == 0 || route.CostHeader != "" || route.CostField != ""
-			all.isEstimate = all.isEstimate || route.CostField != ""
-		}
+	for _, w := range l.windows.appendTo(nil) {
+		all = append(all, w.explain(source))
 	}
 	return all
 }
 
-// restricts reports whether l is a real limit, as opposed to unset or effectively unlimited.
-func (l sectionLimit) restricts() bool {
-	return l.limit > 0 && !limitdef.Of(l.field).IsLiftedBy(l.limit)
-}
+// WhenUnavailable is the value of when_store_unavailable or when_usage_unavailable.
+type WhenUnavailable string
 
-// checkReachable warns if a limit set in this section can never be reached. That happens when requests always hit an
-// inherited limit first, one with a different period or unit.
-func (p *parser) checkReachable(section limitSection, limits []sectionLimit, costs costSummary) {
-	for _, own := range limits {
-		if !own.isOwn || !own.restricts() {
-			continue
-		}
+// Ways to handle forwarded requests that the store can't count. Lock requests are always refused in that case.
+const (
+	Allow  WhenUnavailable = "allow" // the default: each gateway enforces the limits by itself
+	Refuse WhenUnavailable = "refuse"
+)
 
-		for _, inherited := range limits {
-			most, atCost := costs.maxUsage(own, inherited)
-			if !inherited.isOwn && inherited.restricts() && most < own.limit {
-				p.warnf(section.line, "%s (%d) can't be reached%s, because the inherited %s (%d) allows only %d; set %[4]s here too",
-					own.field, own.limit, atCost, inherited.field, inherited.limit, most)
-			}
-		}
-	}
-}
-
-// maxUsage converts the given limit to the target's unit and period, and returns the maximum usage that it allows. If
-// the conversion is between requests and credits, atCost describes the assumed cost per request.
-func (c costSummary) maxUsage(target, given sectionLimit) (most int64, atCost string) {
-	most = c.MaxUsage(target.field, given.field, given.limit)
-	switch {
-	case limitdef.InCredits(target.field) == limitdef.InCredits(given.field):
-		return most, ""
-	case limitdef.InCredits(target.field) && c.isEstimate:
-		return limitdef.Unlimited, ""
-	case limitdef.InCredits(target.field):
-		return most, fmt.Sprintf(" even at the highest route cost (%d)", c.Highest)
-	case c.someAreFree:
-		return limitdef.Unlimited, ""
-	}
-	return most, fmt.Sprintf(" even at the lowest route cost (%d)", c.Lowest)
-}
-
-// checkCallerRates warns if a per-caller rate limit isn't lower than the project's limit for the same unit and period.
-func (p *parser) checkCallerRates(section limitSection, ofProject, ofCaller []sectionLimit) {
-	for _, project := range ofProject {
-		rate := limitdef.Of(project.field)
-		for _, caller := range ofCaller {
-			callerRate := limitdef.Of(caller.field)
-			isPair := rate.IsRate() && rate.Unit == callerRate.Unit && rate.Period == callerRate.Period
-			setsEither := project.isOwn || caller.isOwn
-			if isPair && setsEither && caller.restricts() && project.limit <= caller.limit {
-				p.warnf(section.line, "%s (%d) has no effect; make it lower than %s (%d)", caller.field, caller.limit, project.field, project.limit)
-			}
-		}
-	}
-}
-
-// tightestPerDay returns the per-caller limit that allows the fewest requests per day, and how many it allows. It
-// returns the zero sectionLimit if there are no per-caller limits. It does the same if caller_requests_per_day is explicitly
-// unlimited, because the author evidently wants no daily limit.
-func (c costSummary) tightestPerDay(ofCaller []sectionLimit) (tightest sectionLimit, perDay int64) {
-	perDay = limitdef.Unlimited
-	for _, l := range ofCaller {
-		if l.field == limitdef.CallerPerDay && !l.restricts() {
-			return sectionLimit{}, limitdef.Unlimited
-		}
-
-		most := c.MaxUsage(limitdef.CallerPerDay, l.field, l.limit)
-		if l.restricts() && most <= perDay && !limitdef.Of(l.field).IsLevel() {
-			tightest = l
-			perDay = most
-		}
-	}
-	return tightest, perDay
-}
-
-// checkCallerDay warns if, despite per-caller limits, a single caller can exhaust the project's daily or monthly quota
-// in one day.
-func (p *parser) checkCallerDay(section limitSection, ofProject, ofCaller []sectionLimit, costs costSummary) {
-	caller, perDay := costs.tightestPerDay(ofCaller)
-	if !caller.restricts() {
-		return
-	}
-
-	for _, project := range ofProject {
-		if limitdef.Of(project.field).Kind != limitdef.Quota || bucketProtects(project, ofCaller) {
-			continue
-		}
-
-		requests := project.limit // requests needed to exhaust the quota
-		if limitdef.InCredits(project.field) {
-			requests = costs.MaxUsage(limitdef.CallerPerDay, project.field, project.limit)
-		}
-
-		setsEither := project.isOwn || caller.isOwn
-		if setsEither && project.restricts() && 1 < requests && requests <= perDay { // no daily limit can be below 1
-			p.warnf(section.line, "a single caller can use up %s (%d) within a day, despite %s (%d); set caller_requests_per_day below %d",
-				project.field, project.limit, caller.field, caller.limit, requests)
-			return
-		}
-	}
-}
-
-// bucketProtects reports whether a per-caller token bucket protects the project's credit quota. It does if the credits
-// added to the bucket in one day total less than the quota.
-func bucketProtects(project sectionLimit, ofCaller []sectionLimit) bool {
-	return limitdef.InCredits(project.field) && slices.ContainsFunc(ofCaller, func(l sectionLimit) bool {
-		bucket := limitdef.Of(l.field)
-		return bucket.IsBucket() && l.limit*int64(limitdef.Day/bucket.Period) < project.limit
-	})
-}
-
-// checkBurst warns if the burst field is set without a requests_per_minute to refill it. It also warns if an inherited
-// burst is too small for the rate set in this section.
-func (p *parser) checkBurst(section limitSection, all Limits) {
-	perSecond := (all.RequestsPerMinute + 59) / 60
-	setsOnlyRate := section.own.Burst == 0 && section.own.RequestsPerMinute > 0
-
-	switch {
-	case section.own.Burst > 0 && all.RequestsPerMinute == 0 && !p.hasRateBelow(section):
-		p.warnf(section.line, "burst has no effect without requests_per_minute, which refills it; set that too, or use requests_per_second instead")
-	case setsOnlyRate && 0 < all.Burst && all.Burst < perSecond:
-		p.warnf(section.line, "the inherited burst (%d) is less than one second's worth of requests_per_minute (%d), "+
-			"so clients that stay within that rate may be refused; set burst here too, to %d or more", all.Burst, all.RequestsPerMinute, perSecond)
-	}
-}
-
-// hasRateBelow reports whether requests_per_minute is set by any plan or project that inherits from the given section.
-func (p *parser) hasRateBelow(section limitSection) bool {
-	if section.path[0] == "projects" {
-		return false
-	}
-	return slices.ContainsFunc(p.limitSections, func(other limitSection) bool {
-		inherits := section.path[0] == "default" || other.plan == section.path[1]
-		return inherits && other.own.RequestsPerMinute > 0
-	})
-}
-
-// dependsOnUsage reports whether the project has a daily or monthly quota.
-func (l *Limits) dependsOnUsage() bool {
-	return cmp.Or(l.RequestsPerDay, l.RequestsPerMonth, l.CreditsPerDay, l.CreditsPerMonth) > 0
-}
-
-// checkRefusal warns if "when_store_unavailable: refuse" appears intended to protect a daily or monthly quota. The
-// setting doesn't apply to those quotas.
-func (p *parser) checkRefusal(section limitSection, all Limits) {
-	setsEither := section.own.WhenUnavailable == Refuse || section.own.dependsOnUsage()
-	if setsEither && all.dependsOnUsage() && all.WhenUnavailable == Refuse && all.WhenUsageUnavailable == "" {
-		p.warnf(section.line, "when_store_unavailable: refuse doesn't cover a project's daily and monthly limits, "+
-			"so they can be exceeded while usage is unavailable; add when_usage_unavailable: refuse, or set it to allow if that is intended")
-	}
-}
+func (p *parser) whenUnavailable(n *yaml.Node) WhenUnavailable { return oneOf(p, n, Allow, Refuse) }

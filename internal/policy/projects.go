@@ -7,30 +7,7 @@ import (
 
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v4"
-
-	"github.com/project-locks/gateway/internal/policy/limitdef"
 )
-
-// limits returns parsers for the fields shared by projects, plans and the default section, except for windows.
-func (p *parser) limits(limits *Limits) fields {
-	return fields{
-		limitdef.LocksPerMinute:    func(n *yaml.Node) { limits.LocksPerMinute = p.limit(n) },
-		"holder_reserve":           func(n *yaml.Node) { limits.HolderReserve = p.reserve(n) },
-		limitdef.MaxLeases:         func(n *yaml.Node) { limits.MaxLeases = p.limit(n) },
-		limitdef.RequestsPerMinute: func(n *yaml.Node) { limits.RequestsPerMinute = p.limit(n) },
-		limitdef.Burst:             func(n *yaml.Node) { limits.Burst = p.limit(n) },
-		limitdef.CallerPerMinute:   func(n *yaml.Node) { limits.CallerRequestsPerMinute = p.limit(n) },
-		limitdef.RequestsPerDay:    func(n *yaml.Node) { limits.RequestsPerDay = p.number(n, maxPerPeriod) },
-		limitdef.RequestsPerMonth:  func(n *yaml.Node) { limits.RequestsPerMonth = p.number(n, maxPerPeriod) },
-		limitdef.CallerPerDay:      func(n *yaml.Node) { limits.CallerRequestsPerDay = p.number(n, maxPerPeriod) },
-		"when_usage_unavailable":   func(n *yaml.Node) { limits.WhenUsageUnavailable = oneOf(p, n, Allow, Refuse) },
-		"when_store_unavailable":   func(n *yaml.Node) { limits.WhenUnavailable = oneOf(p, n, Allow, Refuse) },
-		"used_up_status":           func(n *yaml.Node) { limits.UsedUpStatus = p.usedUpStatus(n) },
-		limitdef.CreditsPerDay:     func(n *yaml.Node) { limits.CreditsPerDay = p.credits(n) },
-		limitdef.CreditsPerMonth:   func(n *yaml.Node) { limits.CreditsPerMonth = p.credits(n) },
-		"billing_day":              func(n *yaml.Node) { limits.BillingDay = p.billingDay(n) },
-	}
-}
 
 // sharedLimits parses a plan, or the default section if plan is empty.
 func (p *parser) sharedLimits(n *yaml.Node, plan string) (limits Limits) {

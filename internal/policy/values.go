@@ -24,6 +24,9 @@ var paddedDay = regexp.MustCompile(`^0[1-9]$`)
 
 func (p *parser) limit(n *yaml.Node) int64 { return p.number(n, MaxPerMinute) }
 
+// quota parses a daily or monthly limit.
+func (p *parser) quota(n *yaml.Node) int64 { return p.number(n, maxPerPeriod) }
+
 // wholeNumber accepts plain decimal digits only: people read 0600 as 600, but YAML reads it as 384.
 func wholeNumber(n *yaml.Node) (number int64, ok bool) {
 	number, err := strconv.ParseInt(n.Value, 10, 64)
@@ -59,7 +62,7 @@ func (p *parser) credits(n *yaml.Node) int64 {
 			"as in auth: {roles: [service_role], plans: [pro]}; for no limit, write unlimited")
 		return 0
 	}
-	return p.number(n, maxPerPeriod)
+	return p.quota(n)
 }
 
 func (p *parser) usedUpStatus(n *yaml.Node) int {
