@@ -14,7 +14,7 @@ import (
 )
 
 func BenchmarkList(b *testing.B) {
-	s, err := Open(filepath.Join(b.TempDir(), "locks.db"), ignore)
+	s, err := openPath(filepath.Join(b.TempDir(), "locks.db"), ignore)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func BenchmarkList(b *testing.B) {
 func BenchmarkFreeAll(b *testing.B) {
 	for _, leases := range []int{10_000, 100_000} {
 		b.Run(strconv.Itoa(leases), func(b *testing.B) {
-			s, err := Open(filepath.Join(b.TempDir(), "locks.db"), ignore)
+			s, err := openPath(filepath.Join(b.TempDir(), "locks.db"), ignore)
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -53,7 +53,7 @@ func BenchmarkFreeAll(b *testing.B) {
 // records. Results are comparable only within a single run.
 func BenchmarkDecide(b *testing.B) {
 	b.Run("store at 64 callers", func(b *testing.B) {
-		s, err := Open(filepath.Join(b.TempDir(), "locks.db"), ignore)
+		s, err := openPath(filepath.Join(b.TempDir(), "locks.db"), ignore)
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -61,7 +61,7 @@ func BenchmarkDecide(b *testing.B) {
 		storetest.Bench(b, s)
 	})
 	b.Run("plain commits", func(b *testing.B) {
-		s, err := Open(filepath.Join(b.TempDir(), "locks.db"), ignore)
+		s, err := openPath(filepath.Join(b.TempDir(), "locks.db"), ignore)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 // Export implements backend.Backend.
-func (s *Store) Export(context.Context) (backend.Snapshot, error) {
+func (s *boltStore) Export(context.Context) (backend.Snapshot, error) {
 	all := backend.NewSnapshot()
 	now := s.clock.read()
 
@@ -49,7 +49,7 @@ func readAll(bucket *bbolt.Bucket, decode func(id backend.LockID, record []byte)
 }
 
 // Import implements backend.Backend.
-func (s *Store) Import(_ context.Context, part backend.Snapshot) error {
+func (s *boltStore) Import(_ context.Context, part backend.Snapshot) error {
 	return s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		merged, err := s.merge(tx, part)
 		if err != nil {
@@ -76,7 +76,7 @@ func (s *Store) Import(_ context.Context, part backend.Snapshot) error {
 }
 
 // merge returns the records that an import has to write.
-func (s *Store) merge(tx *bbolt.Tx, part backend.Snapshot) (backend.Snapshot, error) {
+func (s *boltStore) merge(tx *bbolt.Tx, part backend.Snapshot) (backend.Snapshot, error) {
 	merged := backend.NewSnapshot()
 	now := s.clock.read()
 

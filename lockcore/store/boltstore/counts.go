@@ -194,7 +194,7 @@ func (f *countsFile) close() error {
 }
 
 // loadCounts restores the saved counters. A failure only resets them, so it doesn't keep the store from serving locks.
-func (s *Store) loadCounts() {
+func (s *boltStore) loadCounts() {
 	now := s.clock.read()
 	if err := s.counts.load(func(key countKey, count int64) { s.quotas.restore(key, count, now) }); err != nil {
 		s.log.Error("can't read the saved rate limit counters, so they restart from zero", "error", err)
@@ -202,7 +202,7 @@ func (s *Store) loadCounts() {
 }
 
 // saveCounts saves the counters that have changed. It holds the store's lock only to take them.
-func (s *Store) saveCounts() error {
+func (s *boltStore) saveCounts() error {
 	s.writing.Lock()
 	changed := s.quotas.changed
 	s.quotas.changed = nil
@@ -212,7 +212,7 @@ func (s *Store) saveCounts() error {
 }
 
 // saveCountsUntil saves the counters periodically, and logs the first of any series of failures.
-func (s *Store) saveCountsUntil(ctx context.Context) {
+func (s *boltStore) saveCountsUntil(ctx context.Context) {
 	isFailing := false
 	for wait.Sleep(ctx, countsInterval) {
 		err := s.saveCounts()

@@ -35,7 +35,7 @@ var (
 )
 
 // openInBubble opens a store on a synctest bubble's clock, which starts at midnight.
-func openInBubble(t *testing.T, path string) *Store {
+func openInBubble(t *testing.T, path string) *boltStore {
 	t.Helper()
 	s, err := open(path, store.Options{Released: ignore, Logger: slog.Default()}, time.Now, stopwatch())
 	must(t, err)
@@ -43,7 +43,7 @@ func openInBubble(t *testing.T, path string) *Store {
 	return s
 }
 
-func wantAdmitted(t *testing.T, s *Store, name string, charge ratelimit.Charge, sent, want int) {
+func wantAdmitted(t *testing.T, s *boltStore, name string, charge ratelimit.Charge, sent, want int) {
 	t.Helper()
 	got := 0
 	for range sent {
@@ -59,13 +59,13 @@ func wantAdmitted(t *testing.T, s *Store, name string, charge ratelimit.Charge, 
 }
 
 func TestCounts_SurviveARestart(t *testing.T) {
-	for name, restart := range map[string]func(*testing.T, *Store) *Store{
-		"stop": func(t *testing.T, s *Store) *Store {
+	for name, restart := range map[string]func(*testing.T, *boltStore) *boltStore{
+		"stop": func(t *testing.T, s *boltStore) *boltStore {
 			path := s.db.Path()
 			must(t, s.Close())
 			return openInBubble(t, path)
 		},
-		"crash five seconds later": func(t *testing.T, s *Store) *Store {
+		"crash five seconds later": func(t *testing.T, s *boltStore) *boltStore {
 			time.Sleep(5 * time.Second)
 			synctest.Wait()
 			path := filepath.Join(t.TempDir(), "locks.db")

@@ -46,4 +46,4 @@ func (d *days) set(charge ratelimit.Charge, day ratelimit.Day) {
 }
 
 // KeepsDays implements store.DayKeeper.
-func (*Store) KeepsDays() bool { return true }
+func (*boltStore) KeepsDays() bool { return true }

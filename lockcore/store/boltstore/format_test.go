@@ -32,7 +32,7 @@ func readFile(t *testing.T, path string) []byte {
 }
 
 // openFixture opens a copy of a release's store file, with the clock fixed at now.
-func openFixture(t *testing.T, fixture string, now time.Time) *Store {
+func openFixture(t *testing.T, fixture string, now time.Time) *boltStore {
 	path := filepath.Join(t.TempDir(), "locks.db")
 	must(t, os.WriteFile(path, released.Read(t, fixture, "locks.db"), 0o600))
 	if counts, err := fs.ReadFile(released.Open(t, fixture), "boltstore/locks.db"+countsSuffix); err == nil { // since 0.28.0
@@ -118,7 +118,7 @@ func TestNewerFormat_IsRefusedAndUnchanged(t *testing.T) {
 	}))
 	must(t, s.Close())
 	before := readFile(t, path)
-	if _, err := Open(path, ignore); err == nil || !strings.Contains(err.Error(), path+": it has format 3") {
+	if _, err := openPath(path, ignore); err == nil || !strings.Contains(err.Error(), path+": it has format 3") {
 		t.Errorf("opening a newer format: got error %v, want one that names the file and its format", err)
 	}
 	if !bytes.Equal(readFile(t, path), before) {

@@ -23,7 +23,7 @@ func TestOpen_FullDiskIsNotReportedAsDamage(t *testing.T) {
 	}
 
 	limitFileSize(t, 4*os.Getpagesize()) // enough for an empty bbolt file, but not for its buckets
-	_, err := Open(filepath.Join(t.TempDir(), "locks.db"), nil)
+	_, err := openPath(filepath.Join(t.TempDir(), "locks.db"), nil)
 	if errors.Is(err, errDamaged) || !strings.Contains(fmt.Sprint(err), syscall.EFBIG.Error()) {
 		t.Errorf("creating a store without enough space: got error %v, want %q and no report of damage", err, syscall.EFBIG)
 	}

@@ -36,7 +36,7 @@ const notePrefix = "note:"
 
 // OpenHistory implements audit.Keeper. The history is stored next to the store file, with an ".audit" suffix. Usage and
 // lists go in a separate file with a ".usage" suffix.
-func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
+func (s *boltStore) OpenHistory(r audit.Retention) (audit.History, error) {
 	return history.New(&historyFile{path: s.db.Path() + ".audit", rows: &historyFile{path: s.db.Path() + history.UsageFileSuffix}}, r), nil
 }
 

@@ -15,9 +15,9 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 )
 
-func openTempStore(t *testing.T) *Store {
+func openTempStore(t *testing.T) *boltStore {
 	t.Helper()
-	s, err := Open(filepath.Join(t.TempDir(), "locks.db"), func(uuid.UUID, string) {})
+	s, err := openPath(filepath.Join(t.TempDir(), "locks.db"), func(uuid.UUID, string) {})
 	if err != nil {
 		t.Fatal(err)
 	}

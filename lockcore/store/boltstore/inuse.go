@@ -7,7 +7,7 @@ import (
 )
 
 // InUse implements inuse.Record.
-func (s *Store) InUse(context.Context) (names []string, err error) {
+func (s *boltStore) InUse(context.Context) (names []string, err error) {
 	err = s.view(func(tx *bbolt.Tx) error {
 		return tx.Bucket(inUseBucket).ForEach(func(name, _ []byte) error {
 			names = append(names, string(name))
@@ -18,7 +18,7 @@ func (s *Store) InUse(context.Context) (names []string, err error) {
 }
 
 // AddInUse implements inuse.Record.
-func (s *Store) AddInUse(_ context.Context, name string) error {
+func (s *boltStore) AddInUse(_ context.Context, name string) error {
 	return s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		return true, tx.Bucket(inUseBucket).Put([]byte(name), []byte{})
 	})

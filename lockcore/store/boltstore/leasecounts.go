@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// leaseCounts tracks the number of leases per project in memory. It is guarded by Store.writing.
+// leaseCounts tracks the number of leases per project in memory. It is guarded by boltStore.writing.
 type leaseCounts map[uuid.UUID]*leases
 
 // leases holds one project's leases. The queue field is a min-heap ordered by freeAt.

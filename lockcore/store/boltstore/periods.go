@@ -72,7 +72,7 @@ func (p *periods) set(charge *ratelimit.Charge, limit ratelimit.Limit, count int
 	}
 }
 
-var _ store.LimitKeeper = (*Store)(nil)
+var _ store.LimitKeeper = (*boltStore)(nil)
 
 // KeepsLimits implements store.LimitKeeper.
-func (*Store) KeepsLimits() bool { return true }
+func (*boltStore) KeepsLimits() bool { return true }

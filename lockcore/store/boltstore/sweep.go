@@ -19,7 +19,7 @@ const (
 
 // sweepUntil deletes expired leases, a small batch at a time. Otherwise keys that
 // are used only once would fill the file.
-func (s *Store) sweepUntil(ctx context.Context) {
+func (s *boltStore) sweepUntil(ctx context.Context) {
 	var position []byte
 	for pause := sweepPause; ; {
 		select {
@@ -46,7 +46,7 @@ func (s *Store) sweepUntil(ctx context.Context) {
 
 // sweep deletes the expired leases in the batch that starts at position. It returns
 // the position of the next batch, or nil at the end.
-func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
+func (s *boltStore) sweep(position []byte) (next []byte, removed int, err error) {
 	// Find the expired leases in a read-only transaction, which doesn't hold up requests.
 	now := s.clock.read()
 	var expired [][]byte
@@ -92,7 +92,7 @@ func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 }
 
 // view runs a read-only transaction, unless the file is known to be damaged.
-func (s *Store) view(do func(*bbolt.Tx) error) error {
+func (s *boltStore) view(do func(*bbolt.Tx) error) error {
 	s.writing.Lock()
 	damage := s.damage
 	s.writing.Unlock()

@@ -19,12 +19,12 @@ import (
 )
 
 // unconfirmed runs an operation, unblocks its WAIT command, and checks that it fails because no replica confirmed it.
-func (w *worker) unconfirmed(t *testing.T, s *Store, op lockcore.Op, primary *redistest.Server) {
+func (w *worker) unconfirmed(t *testing.T, s *redisStore, op lockcore.Op, primary *redistest.Server) {
 	t.Helper()
 	wantUnconfirmed(t, s, w.call(op), primary)
 }
 
-func wantUnconfirmed(t *testing.T, s *Store, call *batcher.Call, primary *redistest.Server) {
+func wantUnconfirmed(t *testing.T, s *redisStore, call *batcher.Call, primary *redistest.Server) {
 	t.Helper()
 	result, client := make(chan error, 1), primary.Client(t)
 	go func() { _, err := s.Decide(t.Context(), call.Charge, call.Command); result <- err }()

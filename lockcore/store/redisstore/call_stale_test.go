@@ -27,7 +27,7 @@ func TestCheckStale_RetriesOnlyIfEnoughTimeIsLeft(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				s := &Store{timeout: timeout}
+				s := &redisStore{timeout: timeout}
 				w := &watcher{recovery: &recovery{store: s}, ctx: t.Context(), checkRequests: make(chan chan error)}
 				go func() {
 					result := <-w.checkRequests

@@ -31,22 +31,22 @@ const (
 	pause        = 100 * time.Millisecond // recovery pause for tests that needn't wait for a second gateway
 )
 
-func openWith(t testing.TB, url string, mode Mode, timeout time.Duration) *Store {
+func openWith(t testing.TB, url string, mode Mode, timeout time.Duration) *redisStore {
 	t.Helper()
 	return openAt(t, Config{URL: url, Mode: mode, Recovery: pause}, timeout, io.Discard)
 }
 
-func openAt(t testing.TB, c Config, timeout time.Duration, log io.Writer) *Store {
+func openAt(t testing.TB, c Config, timeout time.Duration, log io.Writer) *redisStore {
 	t.Helper()
 	s, err := At(c)(store.Options{Timeout: timeout, Released: func(uuid.UUID, string) {}, Logger: slog.New(slog.NewTextHandler(log, nil))})
 	must(t, err)
 	t.Cleanup(func() { _ = s.Close() })
-	return s.(*Store) //nolint:errcheck,forcetypeassert // At always returns a *Store
+	return s.(*redisStore) //nolint:errcheck,forcetypeassert // At always returns a *redisStore
 }
 
 // openWithStoppedClock is like openWith but stops the store's clock. All of the test's calls then count in one quota
 // window, so caller.applied can compare the counter with the replies.
-func openWithStoppedClock(t testing.TB, url string, mode Mode, timeout time.Duration) *Store {
+func openWithStoppedClock(t testing.TB, url string, mode Mode, timeout time.Duration) *redisStore {
 	t.Helper()
 	s := openWith(t, url, mode, timeout)
 	s.setNow(storetest.T)
@@ -56,7 +56,7 @@ func openWithStoppedClock(t testing.TB, url string, mode Mode, timeout time.Dura
 // caller makes calls for one project, checks their errors and counts them.
 type caller struct {
 	t       testing.TB
-	s       *Store
+	s       *redisStore
 	project uuid.UUID
 
 	decided, unknown, notApplied atomic.Int64
@@ -64,7 +64,7 @@ type caller struct {
 	lastErr                      atomic.Pointer[error]
 }
 
-func newCaller(t testing.TB, s *Store) *caller {
+func newCaller(t testing.TB, s *redisStore) *caller {
 	c := &caller{t: t, s: s, project: uuid.New()}
 	t.Cleanup(func() {
 		if err := c.lastErr.Load(); err != nil && t.Failed() {

@@ -41,7 +41,7 @@ const (
 )
 
 // withDistance wraps err so that "gateway check" can diagnose whether network latency caused it.
-func (s *Store) withDistance(err error) error {
+func (s *redisStore) withDistance(err error) error {
 	if err == nil || storeerr.IsPermanent(err) {
 		return err
 	}
@@ -50,7 +50,7 @@ func (s *Store) withDistance(err error) error {
 
 // distanceAdvice measures the round-trip time and recommends settings to match. It returns "" if the current settings
 // are sufficient or Redis doesn't respond.
-func (s *Store) distanceAdvice(ctx context.Context) string {
+func (s *redisStore) distanceAdvice(ctx context.Context) string {
 	roundTrip := s.measureRoundTrip(ctx)
 	return adviseOnDistance(s.config, roundTrip, s.requestTimeout)
 }
@@ -79,7 +79,7 @@ func adviseOnDistance(c Config, roundTrip, timeout time.Duration) string {
 }
 
 // measureRoundTrip returns the round trip time of the most distant primary that responds, or 0 if none does.
-func (s *Store) measureRoundTrip(ctx context.Context) (longest time.Duration) {
+func (s *redisStore) measureRoundTrip(ctx context.Context) (longest time.Duration) {
 	c := s.config
 	client, err := redisconn.Open(redisconn.Config{URL: c.URL, Mode: string(c.Mode), TLS: c.TLS, Timeout: measureTimeout, PoolSize: 1})
 	if err != nil {

@@ -35,7 +35,7 @@ func TestDistance_AdviceNamesTheSettingsThatAreTooLow(t *testing.T) {
 }
 
 func TestDistance_TopologyTimeoutScalesWithCheckDuration(t *testing.T) {
-	r := &recovery{store: &Store{timeout: 6 * time.Second}}
+	r := &recovery{store: &redisStore{timeout: 6 * time.Second}}
 	for _, c := range []struct{ lastCheckDuration, want time.Duration }{
 		{0, 6 * time.Second},
 		{time.Millisecond, 505 * time.Millisecond},

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
-func wantRemoteAcquire(t *testing.T, s *Store, when string, want error) {
+func wantRemoteAcquire(t *testing.T, s *redisStore, when string, want error) {
 	t.Helper()
 	call := newWorker(uuid.New()).call(lockcore.Acquire)
 	call.Command.Remote = true

@@ -36,7 +36,7 @@ var errWritableReplica = errors.New("this Redis is a writable replica, so a lock
 
 // checkRole returns an error if locks would be granted on a writable replica. A read-only replica fails the probe's
 // write instead, and a cluster's replicas redirect all writes.
-func (s *Store) checkRole(found redisinfo.Reply) error {
+func (s *redisStore) checkRole(found redisinfo.Reply) error {
 	replication := found["Replication"]
 	isWritableReplica := replication["role"] == "slave" && replication["slave_read_only"] == "0"
 	if !isWritableReplica || s.rateLimits != nil || s.cluster != nil {
@@ -49,7 +49,7 @@ func (s *Store) checkRole(found redisinfo.Reply) error {
 
 // leaveWritableReplica drops every connection before its next use. go-redis drops a connection only when a command fails
 // on it, so the others would keep sending lock commands to the replica even after the address moved to the new primary.
-func (s *Store) leaveWritableReplica() { s.timeouts.Add(1) }
+func (s *redisStore) leaveWritableReplica() { s.timeouts.Add(1) }
 
 // withReplicaAdvice attaches the advice for notices if err means that the server is a replica.
 func withReplicaAdvice(err error) error {

@@ -122,9 +122,9 @@ func TestWritableReplica_LocksKeepOneOwnerAfterFailover(t *testing.T) {
 // Lock commands succeed on a writable replica, so a connection that was busy when the gateway noticed would stay in use.
 func TestWritableReplica_NoConnectionToItIsReused(t *testing.T) {
 	t.Parallel()
-	for name, notice := range map[string]func(*Store){
-		"after a probe": func(s *Store) { _ = ping(s) },
-		"after a check": func(s *Store) { _ = (&watcher{recovery: newRecovery(s, pause), ctx: t.Context()}).check() },
+	for name, notice := range map[string]func(*redisStore){
+		"after a probe": func(s *redisStore) { _ = ping(s) },
+		"after a check": func(s *redisStore) { _ = (&watcher{recovery: newRecovery(s, pause), ctx: t.Context()}).check() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

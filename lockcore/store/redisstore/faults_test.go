@@ -216,7 +216,7 @@ func TestFaults(t *testing.T) {
 	}
 }
 
-func ping(s *Store) error {
+func ping(s *redisStore) error {
 	ctx, cancel := context.WithTimeout(context.Background(), 2*s.timeout)
 	defer cancel()
 	return s.Ping(ctx)

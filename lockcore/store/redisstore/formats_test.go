@@ -25,7 +25,7 @@ var fixtureCharge = ratelimit.Charge{Project: uuid.MustParse("6f1c1a52-8a53-4c2b
 
 // openFixture returns a store loaded with records from a released version. Its clock is set to a minute after they were
 // written, when only report:1 to report:3 remain of the five leases.
-func openFixture(t *testing.T, name string) *Store {
+func openFixture(t *testing.T, name string) *redisStore {
 	t.Helper()
 	var fixture struct{ Commands [][]any }
 	must(t, json.Unmarshal(released.Read(t, name, "commands.json"), &fixture))
@@ -91,7 +91,7 @@ func TestReleasedFormats_FreeAllKeepsFencingCounter(t *testing.T) {
 
 // openRelease returns a store loaded from a release's append-only file, with its clock set to the time of the last
 // acquire.
-func openRelease(t *testing.T, release string) *Store {
+func openRelease(t *testing.T, release string) *redisStore {
 	t.Helper()
 	server := redistest.Start(t)
 	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", server.Addr)

@@ -11,10 +11,10 @@ import (
 
 const historyTimeout = 2 * time.Second
 
-var _, _ audit.Keeper = (*Store)(nil), Config{}
+var _, _ audit.Keeper = (*redisStore)(nil), Config{}
 
 // OpenHistory implements audit.Keeper. The history uses its own connections.
-func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
+func (s *redisStore) OpenHistory(r audit.Retention) (audit.History, error) {
 	return s.config.openHistory(r, max(historyTimeout, s.requestTimeout))
 }
 

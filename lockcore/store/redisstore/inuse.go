@@ -6,12 +6,12 @@ import "context"
 const inUseKey = "{gateways}:in_use"
 
 // InUse implements inuse.Record.
-func (s *Store) InUse(ctx context.Context) ([]string, error) {
+func (s *redisStore) InUse(ctx context.Context) ([]string, error) {
 	names, err := s.client.SMembers(ctx, inUseKey).Result()
 	return names, s.explain(err)
 }
 
 // AddInUse implements inuse.Record.
-func (s *Store) AddInUse(ctx context.Context, name string) error {
+func (s *redisStore) AddInUse(ctx context.Context, name string) error {
 	return s.explain(s.client.SAdd(ctx, inUseKey, name).Err())
 }

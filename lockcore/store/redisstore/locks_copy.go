@@ -26,7 +26,7 @@ var (
 
 // Export implements backend.Backend. It scans all keys for leases and fencing counters. It can't rely on the per-project
 // sorted sets, because they omit leases in format 1.
-func (s *Store) Export(ctx context.Context) (backend.Snapshot, error) {
+func (s *redisStore) Export(ctx context.Context) (backend.Snapshot, error) {
 	all := backend.NewSnapshot()
 	if only, ok := s.client.(*redis.Client); ok && s.redirects(ctx, only) {
 		return all, errOneNode // otherwise this node's keys would be mistaken for the whole store
@@ -60,7 +60,7 @@ func (s *Store) Export(ctx context.Context) (backend.Snapshot, error) {
 
 // Inspect returns the server's time and whether it's a replica. It writes nothing, because "gateway store copy" calls
 // it on a source that may be read-only.
-func (s *Store) Inspect(ctx context.Context) (now time.Time, replica bool, err error) {
+func (s *redisStore) Inspect(ctx context.Context) (now time.Time, replica bool, err error) {
 	if now, err = s.client.Time(ctx).Result(); err != nil {
 		return now, false, s.explain(err)
 	}
@@ -101,7 +101,7 @@ func parseRecord(record string) (lockcore.Lease, error) {
 }
 
 // Import implements backend.Backend.
-func (s *Store) Import(ctx context.Context, part backend.Snapshot) error {
+func (s *redisStore) Import(ctx context.Context, part backend.Snapshot) error {
 	hash, err := s.loadScript(ctx, importScript)
 	if err != nil {
 		return err
@@ -135,7 +135,7 @@ func (s *Store) Import(ctx context.Context, part backend.Snapshot) error {
 }
 
 // loadScript composes a script, loads it into all primaries, and returns its hash.
-func (s *Store) loadScript(ctx context.Context, part string) (hash string, err error) {
+func (s *redisStore) loadScript(ctx context.Context, part string) (hash string, err error) {
 	script := redis.NewScript(s.script.Load().compose(part))
 	return script.Hash(), s.eachPrimary(ctx, func(ctx context.Context, server *redis.Client) error {
 		return script.Load(ctx, server).Err()

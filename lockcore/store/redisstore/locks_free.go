@@ -17,7 +17,7 @@ import (
 var freeScript string
 
 // FreeAll implements store.Freer.
-func (s *Store) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, err error) {
+func (s *redisStore) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, err error) {
 	// Refuse to free locks during a recovery, because some leases may not have been restored yet. To find out whether a
 	// recovery is in progress, send a read that doesn't count against the quota.
 	_, err = s.Decide(ctx, ratelimit.Peek(project, ratelimit.Locks), lockcore.Command{Op: lockcore.Read})

@@ -21,7 +21,7 @@ const nowScript = `local seconds, micros = clock() return string.format('%d', se
 
 // Projects implements backend.Backend. It finds projects by scanning for their fencing counters, which exist in
 // every version of the storage format.
-func (s *Store) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
+func (s *redisStore) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 	projects := map[uuid.UUID]int64{}
 	return projects, s.scan(ctx, "{*}:fence", func(server *redis.Client, keys []string) error {
 		now, err := server.Eval(ctx, s.script.Load().clock+nowScript, nil).Text()
@@ -56,7 +56,7 @@ func parseFenceKey(key string) (project uuid.UUID, ok bool) {
 }
 
 // scan calls do with each page of keys that match pattern, across all primaries. A key may appear more than once.
-func (s *Store) scan(ctx context.Context, pattern string, do func(server *redis.Client, keys []string) error) error {
+func (s *redisStore) scan(ctx context.Context, pattern string, do func(server *redis.Client, keys []string) error) error {
 	var mu sync.Mutex // serializes calls to do, since the primaries are scanned concurrently
 	return s.eachPrimary(ctx, func(ctx context.Context, server *redis.Client) error {
 		return redisconn.ScanPages(func(cursor uint64, found func(string)) (uint64, error) {

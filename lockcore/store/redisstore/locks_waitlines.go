@@ -12,7 +12,7 @@ import (
 )
 
 // Waiters implements backend.Backend.
-func (s *Store) Waiters(ctx context.Context, lock backend.LockID, now time.Time) ([]backend.Waiter, error) {
+func (s *redisStore) Waiters(ctx context.Context, lock backend.LockID, now time.Time) ([]backend.Waiter, error) {
 	record, err := s.client.Get(ctx, hashTag(lock.Project)+":line:"+waitline.NameOf(lock.Key)).Result()
 	if err != nil && !errors.Is(err, redis.Nil) {
 		return nil, err

@@ -9,9 +9,9 @@ import (
 )
 
 // Metrics returns a collector for the Redis connection and recovery metrics.
-func (s *Store) Metrics() prometheus.Collector {
+func (s *redisStore) Metrics() prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
-		pool := s.Pool()
+		pool := s.poolStats()
 		to <- metric.Gauge("gateway_redis_connections", "Open connections.", pool.TotalConns)
 		to <- metric.Gauge("gateway_redis_connections_idle", "Idle connections.", pool.IdleConns)
 		to <- metric.Gauge("gateway_redis_pending", "Batches waiting for a connection.", pool.PendingRequests)

@@ -10,7 +10,7 @@ import (
 var _ interface {
 	health.Reporter
 	health.Warner
-} = (*Store)(nil)
+} = (*redisStore)(nil)
 
 // refusalWindow is how long a refused acquire counts as a problem.
 const refusalWindow = time.Minute
@@ -30,7 +30,7 @@ const (
 )
 
 // Problems implements health.Reporter. It reports each primary that is refusing acquires.
-func (s *Store) Problems() (all []health.Problem) {
+func (s *redisStore) Problems() (all []health.Problem) {
 	for p := range s.all() {
 		if p.persistence.isRefusing() {
 			all = append(all, health.RedisVolatile.About(p.addr, ""))
@@ -40,7 +40,7 @@ func (s *Store) Problems() (all []health.Problem) {
 }
 
 // Warnings implements health.Warner.
-func (s *Store) Warnings() (all []string) {
+func (s *redisStore) Warnings() (all []string) {
 	for p := range s.all() {
 		for _, warning := range []string{p.persistence.warning(), s.replicationAt(p.addr).warning()} {
 			if warning == "" {

@@ -26,7 +26,7 @@ func (p *primary) usesCountClient(charge *ratelimit.Charge) bool {
 //
 // In a cluster, the main client is used for everything. Health probes go through only that client, so they wouldn't
 // alert a second one to a failover.
-func (s *Store) openCountClient(c redisconn.Config) (redis.UniversalClient, error) {
+func (s *redisStore) openCountClient(c redisconn.Config) (redis.UniversalClient, error) {
 	if s.recovery == nil || s.cluster != nil {
 		return s.client, nil
 	}

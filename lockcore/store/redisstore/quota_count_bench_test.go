@@ -51,7 +51,7 @@ func BenchmarkCount(b *testing.B) {
 	}
 }
 
-func countRepeatedly(b *testing.B, s *Store, charge ratelimit.Charge, callers, runs int) {
+func countRepeatedly(b *testing.B, s *redisStore, charge ratelimit.Charge, callers, runs int) {
 	charge.Project = uuid.New()
 	charge.Counter = ratelimit.Requests
 	batch := make([]*batcher.Call, callers)

@@ -35,7 +35,7 @@ func RateLimitsAt(c Config) store.Opener {
 	}
 }
 
-// rateLimitStore wraps a Store to hide its lock and record methods.
+// rateLimitStore wraps a redisStore to hide its lock and record methods.
 type rateLimitStore struct {
 	store.Split
 	primaries  iter.Seq[*primary]

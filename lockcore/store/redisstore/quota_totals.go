@@ -17,7 +17,7 @@ var (
 )
 
 // KeepsTotals reports that the store applies a charge's Totals.
-func (*Store) KeepsTotals() bool { return true }
+func (*redisStore) KeepsTotals() bool { return true }
 
 func totalsOf(c *ratelimit.Charge) []ratelimit.Total {
 	if c.Totals == nil {

@@ -21,7 +21,7 @@ import (
 )
 
 // openPaused returns a store whose recovery pauses last until endPause is called, so that tests don't depend on timing.
-func openPaused(t testing.TB, url string, mode Mode) *Store {
+func openPaused(t testing.TB, url string, mode Mode) *redisStore {
 	t.Helper()
 	s := openAt(t, Config{URL: url, Mode: mode, Recovery: time.Hour}, timeout, io.Discard)
 	must(t, ping(s))
@@ -30,14 +30,14 @@ func openPaused(t testing.TB, url string, mode Mode) *Store {
 }
 
 // settle waits until the stores have checked all primaries.
-func settle(t testing.TB, stores ...*Store) {
+func settle(t testing.TB, stores ...*redisStore) {
 	t.Helper()
 	for _, s := range stores {
 		testkit.Eventually(t, "the primaries are checked", func() bool { return checkAll(t.Context(), s) == nil })
 	}
 }
 
-func checkAll(ctx context.Context, s *Store) error {
+func checkAll(ctx context.Context, s *redisStore) error {
 	return s.eachPrimary(ctx, func(ctx context.Context, server *redis.Client) error {
 		return s.watcherOf(server).requestCheck(ctx)
 	})
@@ -45,7 +45,7 @@ func checkAll(ctx context.Context, s *Store) error {
 
 // endPause waits until the stores have detected the data loss on their own and restored their leases, then ends the
 // recovery pause.
-func endPause(t testing.TB, server *redistest.Server, stores ...*Store) {
+func endPause(t testing.TB, server *redistest.Server, stores ...*redisStore) {
 	t.Helper()
 	for _, s := range stores {
 		testkit.Eventually(t, "the loss is noticed", func() bool { return s.Recoveries().Count > 0 })
@@ -80,13 +80,13 @@ func (w *worker) call(op lockcore.Op) *batcher.Call {
 	}
 }
 
-func (w *worker) try(s *Store, op lockcore.Op) (lockcore.Result, error) {
+func (w *worker) try(s *redisStore, op lockcore.Op) (lockcore.Result, error) {
 	call := w.call(op)
 	d, err := s.Decide(context.Background(), call.Charge, call.Command)
 	return d.Lease, err
 }
 
-func (w *worker) gets(t testing.TB, s *Store, op lockcore.Op, want lockcore.Verdict) *worker {
+func (w *worker) gets(t testing.TB, s *redisStore, op lockcore.Op, want lockcore.Verdict) *worker {
 	t.Helper()
 	var err error
 	if w.lease, err = w.try(s, op); err != nil || w.lease.Verdict != want {
@@ -95,12 +95,12 @@ func (w *worker) gets(t testing.TB, s *Store, op lockcore.Op, want lockcore.Verd
 	return w
 }
 
-func (w *worker) acquires(t testing.TB, s *Store) *worker {
+func (w *worker) acquires(t testing.TB, s *redisStore) *worker {
 	t.Helper()
 	return w.gets(t, s, lockcore.Acquire, lockcore.Granted)
 }
 
-func (w *worker) fails(t testing.TB, s *Store, op lockcore.Op, want error) {
+func (w *worker) fails(t testing.TB, s *redisStore, op lockcore.Op, want error) {
 	t.Helper()
 	if got, err := w.try(s, op); !errors.Is(err, want) {
 		t.Fatalf("%v: got %+v, %v; want error %q", op, got, err, want)
@@ -110,7 +110,7 @@ func (w *worker) fails(t testing.TB, s *Store, op lockcore.Op, want error) {
 type holders []*worker
 
 // hundredHolders acquires two locks in each of 50 projects, rotating through the stores.
-func hundredHolders(t testing.TB, stores ...*Store) (all holders) {
+func hundredHolders(t testing.TB, stores ...*redisStore) (all holders) {
 	t.Helper()
 	for i := range 50 {
 		project, s := uuid.New(), stores[i%len(stores)]
@@ -120,7 +120,7 @@ func hundredHolders(t testing.TB, stores ...*Store) (all holders) {
 }
 
 // secondOwners returns how many of the locks a rival worker can acquire.
-func (all holders) secondOwners(s *Store) (count int) {
+func (all holders) secondOwners(s *redisStore) (count int) {
 	for _, w := range all {
 		if got, _ := w.rival().try(s, lockcore.Acquire); got.Verdict == lockcore.Granted {
 			count++
@@ -130,7 +130,7 @@ func (all holders) secondOwners(s *Store) (count int) {
 }
 
 // keepTheirLeases checks that every lease is unchanged and can be renewed.
-func (all holders) keepTheirLeases(t testing.TB, s *Store) {
+func (all holders) keepTheirLeases(t testing.TB, s *redisStore) {
 	t.Helper()
 	for _, w := range all {
 		want := w.lease
@@ -146,7 +146,7 @@ func (all holders) keepTheirLeases(t testing.TB, s *Store) {
 
 // survive checks that no rival can acquire any of the locks through the first store, either during recovery or after
 // it.
-func (all holders) survive(t testing.TB, server *redistest.Server, stores ...*Store) {
+func (all holders) survive(t testing.TB, server *redistest.Server, stores ...*redisStore) {
 	t.Helper()
 	if count := all.secondOwners(stores[0]); count > 0 {
 		t.Fatalf("%d of %d locks got a second owner, want none", count, len(all))

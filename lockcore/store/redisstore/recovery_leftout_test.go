@@ -17,7 +17,7 @@ import (
 )
 
 // useLocks acquires and releases count new locks in a project, sending each operation to a random gateway.
-func useLocks(t *testing.T, project uuid.UUID, count int, gateways ...*Store) {
+func useLocks(t *testing.T, project uuid.UUID, count int, gateways ...*redisStore) {
 	t.Helper()
 	random := rand.New(rand.NewPCG(1, 0))
 
@@ -28,7 +28,7 @@ func useLocks(t *testing.T, project uuid.UUID, count int, gateways ...*Store) {
 		}
 
 		for _, op := range []lockcore.Op{lockcore.Acquire, lockcore.Release} {
-			calls := map[*Store][]*batcher.Call{}
+			calls := map[*redisStore][]*batcher.Call{}
 			for _, w := range workers {
 				s := gateways[random.IntN(len(gateways))]
 				calls[s] = append(calls[s], w.call(op))
@@ -53,7 +53,7 @@ func TestRecovery_FreesReleasedLocksInASmallRedis(t *testing.T) {
 			client := server.Client(t)
 			empty := redisinfo.MemoryOf(client.InfoMap(t.Context(), "memory").Val()).Used
 
-			var gateways []*Store
+			var gateways []*redisStore
 			for range c.gateways {
 				gateways = append(gateways, openPaused(t, server.URL(), Single))
 			}
@@ -145,7 +145,7 @@ func TestReleaseCeiling_LeavesSpaceForTheReleases(t *testing.T) {
 type slowGateway struct {
 	server          *redistest.Server
 	proxy           *redistest.Proxy
-	slow, releasing *Store
+	slow, releasing *redisStore
 }
 
 func newSlowGateway(t *testing.T) *slowGateway {
@@ -168,8 +168,8 @@ func TestRecovery_ResendsOmittedReleases(t *testing.T) {
 	t.Parallel()
 	g := newSlowGateway(t)
 	release := func(w *worker) *worker { return w.gets(t, g.releasing, lockcore.Release, lockcore.Released) }
-	renew := func(w *worker, s *Store) *worker { return w.gets(t, s, lockcore.Renew, lockcore.Extended) }
-	grant := func(s *Store) *worker { return newWorker(uuid.New()).acquires(t, s) }
+	renew := func(w *worker, s *redisStore) *worker { return w.gets(t, s, lockcore.Renew, lockcore.Extended) }
+	grant := func(s *redisStore) *worker { return newWorker(uuid.New()).acquires(t, s) }
 
 	held := grant(g.slow)
 	released := map[string]*worker{

@@ -10,7 +10,7 @@ import (
 )
 
 // job runs op as part of a scheduled job and returns the job's mark.
-func (w *worker) job(t *testing.T, s *Store, op lockcore.Op) lockcore.Result {
+func (w *worker) job(t *testing.T, s *redisStore, op lockcore.Op) lockcore.Result {
 	t.Helper()
 	call := w.call(op)
 	call.Command.Job = lockcore.Job{Marked: true, Period: time.Hour}

@@ -18,7 +18,7 @@ import (
 )
 
 // startPair returns a server that restarts from its last snapshot, and two stores.
-func startPair(t *testing.T) (server *redistest.Server, a, b *Store) {
+func startPair(t *testing.T) (server *redistest.Server, a, b *redisStore) {
 	t.Helper()
 	server = redistest.Start(t, "--appendonly", "no")
 	a, b = openPaused(t, server.URL(), Single), openPaused(t, server.URL(), Single)
@@ -133,18 +133,18 @@ func TestRecovery_InCluster(t *testing.T) {
 	t.Parallel()
 	c := newClusterFixture(t, redistest.StartCluster(t))
 	replica := c.AddReplica(t, c.Nodes[0])
-	run := func(name string, test func(t *testing.T, a, b *Store)) {
+	run := func(name string, test func(t *testing.T, a, b *redisStore)) {
 		t.Run(name, func(t *testing.T) { test(t, openPaused(t, c.URL(), Cluster), openPaused(t, c.URL(), Cluster)) })
 	}
 	t.Run("confirmation follows redirects", func(t *testing.T) { testClusterConfirmation(t, c) })
-	run("only the first request of a project needs a check", func(t *testing.T, a, b *Store) {
+	run("only the first request of a project needs a check", func(t *testing.T, a, b *redisStore) {
 		project := newWorker(c.callerAt(t, a, 1).project).acquires(t, a).Project
 		want := b.recovery.watch(c.Nodes[1].Addr).latest.Load().id
 		if got, err := c.client.Get(t.Context(), hashTag(project)+":epoch").Int64(); got != want {
 			t.Errorf("after its first request, the project has the epoch %d, want its node's %d; error %v", got, want, err)
 		}
 	})
-	run("moving slots is no loss", func(t *testing.T, a, b *Store) {
+	run("moving slots is no loss", func(t *testing.T, a, b *redisStore) {
 		all := append(hundredHolders(t, a, b), newWorker(c.callerAt(t, a, 1).project).acquires(t, a))
 		c.BeginMove(t, c.slot(t, all[100].Project), c.Nodes[1], c.Nodes[2]).End(t)
 		for _, nodes := range [][2]*redistest.Server{{c.Nodes[1], c.Nodes[2]}, {c.Nodes[2], c.Nodes[1]}} {
@@ -164,13 +164,13 @@ func TestRecovery_InCluster(t *testing.T) {
 			t.Errorf("slot migration caused %d recoveries, want 0", count)
 		}
 	})
-	run("FLUSHALL on one node", func(t *testing.T, a, b *Store) {
+	run("FLUSHALL on one node", func(t *testing.T, a, b *redisStore) {
 		all := hundredHolders(t, a, b)
 		do(t, c.Nodes[1], "flushall")
 		newWorker(c.callerAt(t, a, 0).project).acquires(t, a) // the other nodes don't pause
 		all.survive(t, c.Nodes[1], a, b)
 	})
-	run("failover to a lagging replica", func(t *testing.T, a, b *Store) {
+	run("failover to a lagging replica", func(t *testing.T, a, b *redisStore) {
 		idle, previous := c.callerAt(t, a, 0).project, a.recovery.watch(c.Nodes[0].Addr).latest.Load().id
 		stopReplication(t, replica)
 		all := hundredHolders(t, a, b)
@@ -225,9 +225,9 @@ func TestRecovery_DoesNotRestoreEndedLeases(t *testing.T) {
 		endPause(t, server, a)
 		w.rival().acquires(t, a)
 	})
-	for name, free := range map[string]func(*Store, *worker) error{
-		"force release": func(s *Store, w *worker) error { _, err := w.try(s, lockcore.ForceRelease); return err },
-		"FreeAll":       func(s *Store, w *worker) error { _, err := s.FreeAll(t.Context(), w.Project); return err },
+	for name, free := range map[string]func(*redisStore, *worker) error{
+		"force release": func(s *redisStore, w *worker) error { _, err := w.try(s, lockcore.ForceRelease); return err },
+		"FreeAll":       func(s *redisStore, w *worker) error { _, err := s.FreeAll(t.Context(), w.Project); return err },
 	} {
 		t.Run(name+" by a process that is gone", func(t *testing.T) {
 			server, a, b := startPair(t)
@@ -305,7 +305,7 @@ func TestRecovery_ManyLeasesProlongThePause(t *testing.T) {
 	}
 }
 
-func acquireMany(t testing.TB, s *Store, count int) {
+func acquireMany(t testing.TB, s *redisStore, count int) {
 	var all sync.WaitGroup
 	for range 100 {
 		all.Go(func() {

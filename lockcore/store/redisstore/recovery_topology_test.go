@@ -35,7 +35,7 @@ type flushGate struct {
 }
 
 // openGated is like openPaused for a cluster, but puts a gate on the checks of one node.
-func openGated(t *testing.T, url string, server *redistest.Server) (*Store, *flushGate) {
+func openGated(t *testing.T, url string, server *redistest.Server) (*redisStore, *flushGate) {
 	t.Helper()
 	s := openAt(t, Config{URL: url, Mode: Cluster, Recovery: time.Hour}, timeout, t.Output())
 	gate := &flushGate{nodeHook: nodeHook{s, server.Addr}, pass: make(chan struct{})}
@@ -46,7 +46,7 @@ func openGated(t *testing.T, url string, server *redistest.Server) (*Store, *flu
 }
 
 // hookNode adds a hook to the client of a node that the store hasn't connected to yet.
-func hookNode(s *Store, server *redistest.Server, hook redis.Hook) {
+func hookNode(s *redisStore, server *redistest.Server, hook redis.Hook) {
 	s.cluster.OnNewNode(func(node *redis.Client) {
 		if node.Options().Addr == server.Addr {
 			node.AddHook(hook)
@@ -127,7 +127,7 @@ func TestTopology_PauseContinuesIfEpochSlotMovesDuringCheck(t *testing.T) {
 }
 
 // projectWithoutEpoch returns a project on the given node whose slot doesn't hold the node's epoch.
-func (c *clusterFixture) projectWithoutEpoch(t *testing.T, s *Store, node int) uuid.UUID {
+func (c *clusterFixture) projectWithoutEpoch(t *testing.T, s *redisStore, node int) uuid.UUID {
 	t.Helper()
 	epochSlot := c.slot(t, s.recovery.watch(c.Nodes[node].Addr).latest.Load().project)
 	for {

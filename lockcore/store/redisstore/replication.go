@@ -64,7 +64,7 @@ type replication struct {
 }
 
 // replicationAt returns what is known about the primary at addr, which is empty outside a cluster.
-func (s *Store) replicationAt(addr string) *replication {
+func (s *redisStore) replicationAt(addr string) *replication {
 	found, ok := s.replications.Load(addr)
 	if !ok {
 		found, _ = s.replications.LoadOrStore(addr, &replication{})
@@ -94,7 +94,7 @@ func (r *replication) isCheckDue() bool {
 }
 
 // replicasNeeded returns how many replicas have to confirm the next lock operation on a primary.
-func (s *Store) replicasNeeded(r *replication) int {
+func (s *redisStore) replicasNeeded(r *replication) int {
 	if r.state().waits() {
 		return 1
 	}
@@ -108,7 +108,7 @@ type replicaCheck struct {
 }
 
 // newReplicaCheck returns a check for the primary at addr, or nil if that node owns no hash slot.
-func (s *Store) newReplicaCheck(ctx context.Context, addr string) *replicaCheck {
+func (s *redisStore) newReplicaCheck(ctx context.Context, addr string) *replicaCheck {
 	known := s.replicationAt(addr)
 
 	// In a cluster, the record is in the primary's first hash slot, unless that slot is migrating.

@@ -89,7 +89,7 @@ func TestReplicas_Rule(t *testing.T) {
 }
 
 // untilState probes a store that isn't a cluster until it knows that its primary is in the given state.
-func untilState(t *testing.T, s *Store, want replicaState) {
+func untilState(t *testing.T, s *redisStore, want replicaState) {
 	t.Helper()
 	testkit.Eventually(t, "the replicas' state is "+string(want), func() bool {
 		_ = ping(s) // fails if the replicas are silent
@@ -221,7 +221,7 @@ func TestDefaultConfirmation_GoesOnIfWaitIsForbidden(t *testing.T) {
 	}
 }
 
-func wantWarning(t *testing.T, s *Store, want string) {
+func wantWarning(t *testing.T, s *redisStore, want string) {
 	t.Helper()
 	if got := strings.Join(s.Warnings(), "\n"); got != want {
 		t.Errorf("the store's warnings: got %q, want %q", got, want)

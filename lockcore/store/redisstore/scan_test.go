@@ -65,20 +65,20 @@ func (*pageRouter) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Pro
 }
 
 // scans holds one function for each kind of scan. Each returns the number of projects it found.
-var scans = map[string]func(context.Context, *Store) (int, error){
-	"usage": func(ctx context.Context, s *Store) (found int, err error) {
+var scans = map[string]func(context.Context, *redisStore) (int, error){
+	"usage": func(ctx context.Context, s *redisStore) (found int, err error) {
 		err = redisrecords.New(s.client).Usage().Read(ctx, usage.Selection{Periods: []usage.Period{scannedMonth}}, func(usage.Period, usage.Entry) { found++ })
 		return found, err
 	},
-	"list": func(ctx context.Context, s *Store) (int, error) {
+	"list": func(ctx context.Context, s *redisStore) (int, error) {
 		rows, err := redisrecords.New(s.client).Lists().Rows(ctx, "rows", "")
 		return len(rows), err
 	},
-	"projects": func(ctx context.Context, s *Store) (int, error) {
+	"projects": func(ctx context.Context, s *redisStore) (int, error) {
 		projects, err := s.Projects(ctx)
 		return len(projects), err
 	},
-	"export": func(ctx context.Context, s *Store) (int, error) {
+	"export": func(ctx context.Context, s *redisStore) (int, error) {
 		snapshot, err := s.Export(ctx)
 		return len(snapshot.Fences), err
 	},

@@ -11,7 +11,7 @@ import (
 )
 
 // serverOf returns the client for a project's primary. After the first success, it uses the cached topology.
-func (s *Store) serverOf(ctx context.Context, project uuid.UUID) (*redis.Client, error) {
+func (s *redisStore) serverOf(ctx context.Context, project uuid.UUID) (*redis.Client, error) {
 	if only, ok := s.client.(*redis.Client); ok {
 		return only, nil
 	}
@@ -19,7 +19,7 @@ func (s *Store) serverOf(ctx context.Context, project uuid.UUID) (*redis.Client,
 }
 
 // addrOf returns the address of a project's primary, or "" if this isn't a cluster or the topology is unknown.
-func (s *Store) addrOf(project uuid.UUID) string {
+func (s *redisStore) addrOf(project uuid.UUID) string {
 	if s.cluster == nil {
 		return ""
 	}
@@ -31,7 +31,7 @@ func (s *Store) addrOf(project uuid.UUID) string {
 }
 
 // eachPrimary calls do for all primaries, concurrently.
-func (s *Store) eachPrimary(ctx context.Context, do func(context.Context, *redis.Client) error) error {
+func (s *redisStore) eachPrimary(ctx context.Context, do func(context.Context, *redis.Client) error) error {
 	return eachPrimaryOf(ctx, s.client, do)
 }
 
@@ -58,7 +58,7 @@ func probes(yield func(uuid.UUID) bool) {
 
 // probesAt yields the probe projects that hash to the primary at addr, along with that primary's client. The order is
 // the same on every gateway.
-func (s *Store) probesAt(ctx context.Context, addr string) iter.Seq2[uuid.UUID, *redis.Client] {
+func (s *redisStore) probesAt(ctx context.Context, addr string) iter.Seq2[uuid.UUID, *redis.Client] {
 	if only, ok := s.client.(*redis.Client); ok {
 		return func(yield func(uuid.UUID, *redis.Client) bool) { yield(uuid.Nil, only) }
 	}

@@ -10,14 +10,15 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/setup/inuse"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/boltstore"
+	"github.com/project-locks/gateway/internal/testkit/bolttest"
 )
 
 func TestStoreCopy_CopiesWhatIsInUse(t *testing.T) {
 	from, to := t.TempDir()+"/a", t.TempDir()+"/b"
-	with := func(path string, use func(*boltstore.Store) error) {
-		s, err := boltstore.Open(path, func(uuid.UUID, string) {})
+	with := func(path string, use func(backend.Backend) error) {
+		s, err := bolttest.Open(path, func(uuid.UUID, string) {})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -26,7 +27,7 @@ func TestStoreCopy_CopiesWhatIsInUse(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	with(from, func(s *boltstore.Store) error { return s.AddInUse(t.Context(), inuse.Registry.Name) })
+	with(from, func(s backend.Backend) error { return s.AddInUse(t.Context(), inuse.Registry.Name) })
 
 	// The command's own history must not be recorded.
 	var stderr testkit.Log
@@ -35,7 +36,7 @@ func TestStoreCopy_CopiesWhatIsInUse(t *testing.T) {
 		t.Fatalf("store copy: got error %v and output %q, want a note about the registry", err, &stderr)
 	}
 
-	with(to, func(s *boltstore.Store) error {
+	with(to, func(s backend.Backend) error {
 		got, err := s.InUse(t.Context())
 		if !slices.Equal(got, []string{inuse.Registry.Name}) {
 			t.Errorf("the target records %q, want only the registry", got)

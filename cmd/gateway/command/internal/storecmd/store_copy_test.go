@@ -23,8 +23,8 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/bolttest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
-	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 
 func TestStoreCopy_ReportsWhichArgumentIsInvalid(t *testing.T) {
@@ -53,7 +53,7 @@ func TestStoreCopy_ReportsWhichArgumentIsInvalid(t *testing.T) {
 // watchJobsIn opens the local store at path and passes a watcher for its jobs to use.
 func watchJobsIn(t *testing.T, path string, use func(*jobs.Watcher)) {
 	t.Helper()
-	s, err := boltstore.Open(path, func(uuid.UUID, string) {})
+	s, err := bolttest.Open(path, func(uuid.UUID, string) {})
 	if err != nil {
 		t.Fatal(err)
 	}

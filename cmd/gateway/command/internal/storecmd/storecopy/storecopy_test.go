@@ -15,9 +15,9 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/storecmd/storecopy"
 	"github.com/project-locks/gateway/internal/storage/backend"
+	"github.com/project-locks/gateway/internal/testkit/bolttest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/boltstore"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
@@ -26,23 +26,23 @@ var project = uuid.New()
 
 // testStore is a local store into which tests can inject faults.
 type testStore struct {
-	*boltstore.Store
+	backend.Backend
 	t            *testing.T
 	ahead        time.Duration
 	beforeImport func(backend.Snapshot) error
 }
 
 func newStore(t *testing.T) *testStore {
-	s, err := boltstore.Open(filepath.Join(t.TempDir(), "locks.db"), func(uuid.UUID, string) {})
+	s, err := bolttest.Open(filepath.Join(t.TempDir(), "locks.db"), func(uuid.UUID, string) {})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() })
-	return &testStore{Store: s, t: t, beforeImport: func(backend.Snapshot) error { return nil }}
+	return &testStore{Backend: s, t: t, beforeImport: func(backend.Snapshot) error { return nil }}
 }
 
 func (s *testStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
-	d, err := s.Store.Decide(ctx, charge, command)
+	d, err := s.Backend.Decide(ctx, charge, command)
 	d.At = d.At.Add(s.ahead)
 	return d, err
 }
@@ -51,7 +51,7 @@ func (s *testStore) Import(ctx context.Context, part backend.Snapshot) error {
 	if err := s.beforeImport(part); err != nil {
 		return err
 	}
-	return s.Store.Import(ctx, part)
+	return s.Backend.Import(ctx, part)
 }
 
 func (s *testStore) do(op lockcore.Op, key string) {
