@@ -4,12 +4,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 
 func TestStep(t *testing.T) {
-	for _, c := range storetest.StepCases(t, "testdata/step.json") {
+	for _, c := range locktest.StepCases(t, "testdata/step.json") {
 		t.Run(c.Name, func(t *testing.T) {
 			after, result := lockcore.Step(c.Before, c.Command, c.Now)
 			if result != c.Result {
@@ -24,7 +24,7 @@ func TestStep(t *testing.T) {
 
 func TestFencingToken_IsSafeJavaScriptIntegerUntil2255(t *testing.T) {
 	last := time.Date(2255, 1, 1, 0, 0, 0, 0, time.UTC)
-	after, _ := lockcore.Step(lockcore.State{}, lockcore.Command{Op: lockcore.Acquire, Owner: storetest.Me, TTL: lockcore.MinTTL}, last)
+	after, _ := lockcore.Step(lockcore.State{}, lockcore.Command{Op: lockcore.Acquire, Owner: locktest.Me, TTL: lockcore.MinTTL}, last)
 	if after.LastFencingToken > 1<<53-1 {
 		t.Errorf("token %d is above 2^53-1", after.LastFencingToken)
 	}

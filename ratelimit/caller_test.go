@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -12,10 +12,10 @@ import (
 func TestTakeCaller_CountsABoundedNumberOfCallers(t *testing.T) {
 	charge := ratelimit.Charge{Limit: 10, CallerLimit: 2}
 	take := func(project, caller ratelimit.Window) (ratelimit.Windows, ratelimit.Result) {
-		return ratelimit.TakeCaller(ratelimit.Windows{Project: project, Caller: caller}, charge, false, storetest.T)
+		return ratelimit.TakeCaller(ratelimit.Windows{Project: project, Caller: caller}, charge, false, locktest.T)
 	}
 	var unknown ratelimit.Window
-	last, _ := take(ratelimit.Window{Start: storetest.T, Callers: ratelimit.MaxCallers - 1}, unknown)
+	last, _ := take(ratelimit.Window{Start: locktest.T, Callers: ratelimit.MaxCallers - 1}, unknown)
 	if w, got := take(last.Project, unknown); !got.Admitted || got.Used != 2 || w.Caller != unknown {
 		t.Errorf("one caller too many: %+v with %+v, want only the project to count it", got, w)
 	}
@@ -32,14 +32,14 @@ func TestTakeCaller_TracksCallerCapacityPerScopeAndPeriod(t *testing.T) {
 	)}
 	w := ratelimit.Windows{Counts: ratelimit.NewCounts(0, 0, 0), Space: ratelimit.NewCounts(1, 1, 0)}
 
-	if _, got := ratelimit.TakeCaller(w, charge, false, storetest.T); got.Counts != ratelimit.NewCounts(1, 1, 1) {
+	if _, got := ratelimit.TakeCaller(w, charge, false, locktest.T); got.Counts != ratelimit.NewCounts(1, 1, 1) {
 		t.Errorf("with space for one caller in each window, the counts are %d, %d and %d, want all 1", got.Counts.At(0), got.Counts.At(1), got.Counts.At(2))
 	}
 }
 
 func TestTakeCaller_CountsOnlyTheLimitsThatApply(t *testing.T) {
 	charge := ratelimit.Charge{Limits: ratelimit.NewLimits(ratelimit.Limit{Period: time.Hour, Max: 9})}
-	if w, got := ratelimit.TakeCaller(ratelimit.Windows{}, charge, false, storetest.T); got.Counts.Len() > 0 || w.Project.Callers > 0 {
+	if w, got := ratelimit.TakeCaller(ratelimit.Windows{}, charge, false, locktest.T); got.Counts.Len() > 0 || w.Project.Callers > 0 {
 		t.Errorf("in a store that ignores additional limits: got %d counts and %d callers, want none", got.Counts.Len(), w.Project.Callers)
 	}
 }

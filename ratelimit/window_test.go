@@ -4,12 +4,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
 func TestTake(t *testing.T) {
-	for _, c := range storetest.TakeCases(t, "testdata/window.json") {
+	for _, c := range locktest.TakeCases(t, "testdata/window.json") {
 		t.Run(c.Name, func(t *testing.T) {
 			after, result := ratelimit.Take(c.Before, c.Charge, c.Holder, c.Now)
 			want := ratelimit.NewResult(c.Admitted, c.Charge.Limit, c.Used, c.Now)
@@ -36,7 +36,7 @@ func TestRetryAfter_ReachesTheNextWindow(t *testing.T) {
 		{59 * time.Second, 1},
 		{time.Minute - time.Microsecond, 1},
 	} {
-		now := storetest.T.Add(c.into)
+		now := locktest.T.Add(c.into)
 		_, r := ratelimit.Take(ratelimit.Window{}, ratelimit.Charge{Limit: 1}, false, now)
 		if got := ratelimit.CeilSeconds(r.Reset.Sub(now)); got != c.want {
 			t.Errorf("%v into the window: Retry-After %d, want %d", c.into, got, c.want)

@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 )
 
 func TestUnenforcedLimits_WarnPerProjectUpToDailyCap(t *testing.T) {
@@ -16,7 +16,7 @@ func TestUnenforcedLimits_WarnPerProjectUpToDailyCap(t *testing.T) {
 		var log testkit.Log
 		for project := range maxUnenforcedLimits + 5 {
 			id := uuid.UUID{byte(project), byte(project >> 8)}
-			unenforced.note(slog.New(slog.NewTextHandler(&log, nil)), id, &limit{Limit: callerDay}, storetest.T.AddDate(0, 0, day))
+			unenforced.note(slog.New(slog.NewTextHandler(&log, nil)), id, &limit{Limit: callerDay}, locktest.T.AddDate(0, 0, day))
 		}
 
 		if named, last := log.Count("project_id="), log.Count("further warnings"); named != maxUnenforcedLimits || last != 1 {

@@ -10,9 +10,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/storage/failfast"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -23,18 +23,18 @@ func TestDenyCache_FullWindowRefusesOnlyRequestsItCovers(t *testing.T) {
 	sharedIsFull, callerIsFull, noneIsFull := ratelimit.NewCounts(5, 1), ratelimit.NewCounts(4, 3), ratelimit.NewCounts(1, 1)
 
 	for name, c := range map[string]struct {
-		refused ratelimit.Counts // the store's counts when it refuses storetest.Me, half a second before a window ends
+		refused ratelimit.Counts // the store's counts when it refuses locktest.Me, half a second before a window ends
 		pause   time.Duration
 		caller  uuid.UUID
 		limits  ratelimit.Limits
 		cached  ratelimit.Counts // empty if the next request has to reach the store
 	}{
-		"the same caller":                 {callerIsFull, 0, storetest.Me, both, callerIsFull},
-		"another caller":                  {callerIsFull, 0, storetest.Other, both, ratelimit.Counts{}},
-		"another caller, a shared window": {sharedIsFull, 0, storetest.Other, both, ratelimit.NewCounts(5, ratelimit.Unknown)},
-		"a route without that window":     {sharedIsFull, 0, storetest.Me, ratelimit.NewLimits(perCaller), ratelimit.Counts{}},
-		"the window has ended":            {sharedIsFull, 500 * time.Millisecond, storetest.Me, both, ratelimit.Counts{}},
-		"a refusal by totals":             {noneIsFull, 0, storetest.Me, both, ratelimit.Counts{}},
+		"the same caller":                 {callerIsFull, 0, locktest.Me, both, callerIsFull},
+		"another caller":                  {callerIsFull, 0, locktest.Other, both, ratelimit.Counts{}},
+		"another caller, a shared window": {sharedIsFull, 0, locktest.Other, both, ratelimit.NewCounts(5, ratelimit.Unknown)},
+		"a route without that window":     {sharedIsFull, 0, locktest.Me, ratelimit.NewLimits(perCaller), ratelimit.Counts{}},
+		"the window has ended":            {sharedIsFull, 500 * time.Millisecond, locktest.Me, both, ratelimit.Counts{}},
+		"a refusal by totals":             {noneIsFull, 0, locktest.Me, both, ratelimit.Counts{}},
 	} {
 		test := func(t *testing.T) {
 			f := &fakeStore{decision: func() store.Decision {
@@ -50,7 +50,7 @@ func TestDenyCache_FullWindowRefusesOnlyRequestsItCovers(t *testing.T) {
 			}
 
 			time.Sleep(500 * time.Millisecond)
-			decide(storetest.Me, both)
+			decide(locktest.Me, both)
 			time.Sleep(c.pause)
 			got := decide(c.caller, c.limits)
 

@@ -10,9 +10,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/storage/failfast"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -58,7 +58,7 @@ func TestDenyCache(t *testing.T) {
 	})
 }
 
-// quotaStore is a Store that only enforces a quota. It treats storetest.Me as the lock holder, and tests can shift its clock.
+// quotaStore is a Store that only enforces a quota. It treats locktest.Me as the lock holder, and tests can shift its clock.
 type quotaStore struct {
 	fakeStore
 	jump   time.Duration
@@ -71,7 +71,7 @@ func (q *quotaStore) Decide(_ context.Context, charge ratelimit.Charge, command 
 	q.decisions++
 	now := time.Now().Add(q.jump)
 	d := store.Decision{At: now}
-	q.window, d.Quota = ratelimit.Take(q.window, charge, command.Owner == storetest.Me, now)
+	q.window, d.Quota = ratelimit.Take(q.window, charge, command.Owner == locktest.Me, now)
 	return d, nil
 }
 
@@ -109,7 +109,7 @@ func TestDenyCache_QueriesStoreOncePerSecond(t *testing.T) {
 		before, _ := q.counts()
 		for range 10_000 {
 			time.Sleep(time.Millisecond)
-			decide(lockcore.Acquire, storetest.Other)
+			decide(lockcore.Acquire, locktest.Other)
 		}
 		if after, _ := q.counts(); after-before > 10 {
 			t.Errorf("a flood of 10 s reached the store %d times, want 10", after-before)
@@ -122,15 +122,15 @@ func TestDenyCache_LetsHoldersUseTheReserve(t *testing.T) {
 		before, _ := q.counts()
 		for range 5 {
 			for range 100 {
-				if decide(lockcore.Renew, storetest.Other) {
+				if decide(lockcore.Renew, locktest.Other) {
 					t.Fatal("admitted a renewal by another owner")
 				}
 			}
-			if !decide(lockcore.Renew, storetest.Me) {
+			if !decide(lockcore.Renew, locktest.Me) {
 				t.Fatal("refused a renewal by the holder")
 			}
 		}
-		decide(lockcore.Release, storetest.Other) // a release can succeed even when a renewal can't
+		decide(lockcore.Release, locktest.Other) // a release can succeed even when a renewal can't
 		if after, _ := q.counts(); after-before != 7 {
 			t.Errorf("the store was asked %d times, want 7", after-before)
 		}
@@ -175,7 +175,7 @@ func (s *ruleStore) Decide(_ context.Context, charge ratelimit.Charge, command l
 }
 
 func TestDenyCache_HoldersKeepLocksDespiteRunawayClient(t *testing.T) {
-	own := func() uuid.UUID { return storetest.Other }
+	own := func() uuid.UUID { return locktest.Other }
 	for name, runaway := range map[string]struct {
 		op    lockcore.Op
 		key   string
@@ -191,11 +191,11 @@ func TestDenyCache_HoldersKeepLocksDespiteRunawayClient(t *testing.T) {
 			owns := func(op lockcore.Op, key string, owner uuid.UUID) bool {
 				command := lockcore.Command{Op: op, Key: key, Owner: owner, TTL: 30 * time.Second}
 				d, err := c.Decide(t.Context(), ratelimit.Charge{Limit: 600, Reserve: 600}, command)
-				return err == nil && storetest.Owns(d.Lease.Verdict)
+				return err == nil && locktest.Owns(d.Lease.Verdict)
 			}
 			holdersSend := func(op lockcore.Op) {
 				for holder := range 10 {
-					if !owns(op, strconv.Itoa(holder), storetest.Me) {
+					if !owns(op, strconv.Itoa(holder), locktest.Me) {
 						t.Fatalf("while a runaway client %s: the %v by holder %d failed", name, op, holder)
 					}
 				}
@@ -292,11 +292,11 @@ func TestDenyCache_ForwardsUnchargedPollsToStore(t *testing.T) {
 			return lockcore.Command{Op: lockcore.Acquire, Owner: owner, Poll: lockcore.Poll{Gateway: 1}}
 		}
 		asksStore(lockcore.Command{})
-		if !asksStore(poll(storetest.Other)) || asksStore(poll(storetest.Other)) {
+		if !asksStore(poll(locktest.Other)) || asksStore(poll(locktest.Other)) {
 			t.Error("want only a lock token's first poll to reach the store")
 		}
 		isFree = true
-		first, second := asksStore(poll(storetest.Me)), asksStore(poll(storetest.Me))
+		first, second := asksStore(poll(locktest.Me)), asksStore(poll(locktest.Me))
 		if !first || !second || asksStore(lockcore.Command{}) {
 			t.Error("want uncharged polls to reach the store, and other requests to still be refused from the cache")
 		}
@@ -307,7 +307,7 @@ func TestDenyCache_ForwardsUnchargedPollsToStore(t *testing.T) {
 			asksStore(poll(uuid.New()))
 		}
 		flooded := time.Now()
-		asksStore(lockcore.Command{Op: lockcore.Renew, Owner: storetest.Me})
+		asksStore(lockcore.Command{Op: lockcore.Renew, Owner: locktest.Me})
 		if flooded.Sub(start) < 99*time.Millisecond || time.Since(flooded) > 0 {
 			t.Errorf("a flood of polls took %v and the next renewal took %v; want at least 99ms and no delay", flooded.Sub(start), time.Since(flooded))
 		}
@@ -321,7 +321,7 @@ func TestDenyCache_RefusedTokenCanBecomeHolder(t *testing.T) {
 			s := newRuleStore()
 			c, charge := failfast.NewDenyCache(s), ratelimit.Charge{Limit: 1, Reserve: 10}
 			isAdmitted := func(at store.Store, charge ratelimit.Charge, op lockcore.Op) bool {
-				d, err := at.Decide(t.Context(), charge, lockcore.Command{Op: op, Key: "key", Owner: storetest.Me, TTL: 30 * time.Second})
+				d, err := at.Decide(t.Context(), charge, lockcore.Command{Op: op, Key: "key", Owner: locktest.Me, TTL: 30 * time.Second})
 				return err == nil && d.Quota.Admitted
 			}
 			if !isAdmitted(c, charge, lockcore.Read) || isAdmitted(c, charge, op) || !isAdmitted(s, charge.Repeat(), lockcore.Acquire) {

@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 	"go.etcd.io/bbolt"
 
-	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/internal/testkit/storebench"
 )
 
 func BenchmarkList(b *testing.B) {
@@ -20,7 +20,7 @@ func BenchmarkList(b *testing.B) {
 	}
 	defer s.Close() //nolint:errcheck // a benchmark
 	s.db.NoSync = true
-	storetest.BenchList(b, s)
+	storebench.List(b, s)
 }
 
 // BenchmarkFreeAll should take about the same time per lease at both sizes.
@@ -58,7 +58,7 @@ func BenchmarkDecide(b *testing.B) {
 			b.Fatal(err)
 		}
 		defer s.Close() //nolint:errcheck // a benchmark
-		storetest.Bench(b, s)
+		storebench.Acquire(b, s)
 	})
 	b.Run("plain commits", func(b *testing.B) {
 		s, err := openPath(filepath.Join(b.TempDir(), "locks.db"), ignore)
@@ -66,11 +66,11 @@ func BenchmarkDecide(b *testing.B) {
 			b.Fatal(err)
 		}
 		defer s.Close() //nolint:errcheck // a benchmark
-		puts := make(chan put, storetest.BenchCallers)
+		puts := make(chan put, storebench.Concurrency)
 		defer close(puts)
 		go commitPuts(s.db, puts)
 		var next atomic.Uint64
-		storetest.Callers(b, func() error {
+		storebench.Callers(b, func() error {
 			p := put{key: next.Add(1) % 10_000, done: make(chan error)}
 			puts <- p
 			return <-p.done

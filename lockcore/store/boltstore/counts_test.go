@@ -12,14 +12,14 @@ import (
 	"github.com/google/uuid"
 	"go.etcd.io/bbolt"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
 func chargeWith(limit ratelimit.Limit) ratelimit.Charge {
-	return ratelimit.Charge{Project: uuid.Max, Counter: ratelimit.Requests, Caller: storetest.Me, Limits: ratelimit.NewLimits(limit)}
+	return ratelimit.Charge{Project: uuid.Max, Counter: ratelimit.Requests, Caller: locktest.Me, Limits: ratelimit.NewLimits(limit)}
 }
 
 var (
@@ -28,9 +28,9 @@ var (
 	// longLimits each allow 5 requests.
 	longLimits = map[string]ratelimit.Charge{
 		"the project's hour": hourly,
-		"a route's day":      chargeWith(ratelimit.Limit{ID: storetest.Other, Period: ratelimit.DayLength, Max: 5}),
-		"a caller's 90s":     chargeWith(ratelimit.Limit{Scope: ratelimit.PerCaller, ID: storetest.Other, Period: 90 * time.Second, Max: 5}),
-		"a caller's day":     {Project: uuid.Max, Counter: ratelimit.Requests, Caller: storetest.Me, CallerDayLimit: 5},
+		"a route's day":      chargeWith(ratelimit.Limit{ID: locktest.Other, Period: ratelimit.DayLength, Max: 5}),
+		"a caller's 90s":     chargeWith(ratelimit.Limit{Scope: ratelimit.PerCaller, ID: locktest.Other, Period: 90 * time.Second, Max: 5}),
+		"a caller's day":     {Project: uuid.Max, Counter: ratelimit.Requests, Caller: locktest.Me, CallerDayLimit: 5},
 	}
 )
 

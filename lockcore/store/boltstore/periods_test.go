@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -17,8 +17,8 @@ func TestPeriods_LimitTrackedCallersAcrossProjects(t *testing.T) {
 		after time.Duration
 		want  int64
 	}{{0, 1}, {0, 0}, {time.Second, 1}} {
-		now := storetest.T.Add(step.after)
-		charge := &ratelimit.Charge{Project: uuid.New(), Caller: storetest.Me}
+		now := locktest.T.Add(step.after)
+		charge := &ratelimit.Charge{Project: uuid.New(), Caller: locktest.Me}
 		p.advance(now)
 
 		_, space := p.get(charge, limit, now)

@@ -8,8 +8,8 @@ import (
 	"github.com/google/uuid"
 	"go.etcd.io/bbolt"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -26,18 +26,18 @@ func TestWaitQueues_SurviveRestartUntilTheyExpire(t *testing.T) {
 		}
 		return d.Turn.Ticket
 	}
-	poll(storetest.Me)
-	ticket := poll(storetest.Other)
+	poll(locktest.Me)
+	ticket := poll(locktest.Other)
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
 
 	s, clock := openWithClock(t, path)
-	clock.set(storetest.T.Add(time.Minute))
-	if got := poll(storetest.Other); got != ticket {
+	clock.set(locktest.T.Add(time.Minute))
+	if got := poll(locktest.Other); got != ticket {
 		t.Errorf("ticket %d after the restart, want %d", got, ticket)
 	}
-	clock.set(storetest.T.Add(3 * time.Minute))
+	clock.set(locktest.T.Add(3 * time.Minute))
 	if err := s.saveLines(); err != nil {
 		t.Fatal(err)
 	}

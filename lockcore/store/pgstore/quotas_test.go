@@ -9,14 +9,14 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
 func quota(name string, amount, floor, allowed int64) ratelimit.Total {
-	return ratelimit.Total{Name: name, Start: storetest.T, Amount: amount, Floor: floor, Max: allowed}
+	return ratelimit.Total{Name: name, Start: locktest.T, Amount: amount, Floor: floor, Max: allowed}
 }
 
 func (g gateway) wantQuotas(step string, admitted bool, before []int64, quotas ...ratelimit.Total) {

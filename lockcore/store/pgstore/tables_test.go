@@ -9,11 +9,11 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -34,7 +34,7 @@ func wantRows(t *testing.T, db pgtest.Database, from string, want int) {
 func testClockGoesBack(t *testing.T, db pgtest.Database) {
 	g, project := start(t, db.URL()), uuid.New()
 	for _, step := range []struct{ hour, leases int64 }{{0, 1}, {2, 1}, {0, 3}, {2, 2}, {4, 1}} {
-		g.setNow(storetest.T.Add(time.Duration(step.hour) * time.Hour))
+		g.setNow(locktest.T.Add(time.Duration(step.hour) * time.Hour))
 		if got := g.want(lockcore.Granted, project, acquire(uuid.NewString(), me)); got.Leases != step.leases {
 			t.Errorf("acquire after moving the clock: got %d leases, want %+v", got.Leases, step)
 		}
@@ -48,13 +48,13 @@ func testPurge(t *testing.T, db pgtest.Database) {
 		_, err := g.Decide(t.Context(), charge, lockcore.Command{})
 		must(t, err)
 	}
-	g.setNow(storetest.T)
+	g.setNow(locktest.T)
 	g.fill(project, purgeRows+1)
 	forward()
-	g.setNow(storetest.T.Add(time.Millisecond))
+	g.setNow(locktest.T.Add(time.Millisecond))
 	g.want(lockcore.Granted, project, acquire("remembered", me))
 
-	g.setNow(storetest.T.Add(time.Hour + purgeAge))
+	g.setNow(locktest.T.Add(time.Hour + purgeAge))
 	forward()
 	must(t, g.purge(t.Context()))
 	wantRows(t, db, "leases", 1)

@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 
 // queue acquires a lock for one owner and adds a second owner to its wait queue.
@@ -23,7 +23,7 @@ func (g gateway) queue(project uuid.UUID, key string) {
 
 func testQueueNeverBlocksRelease(t *testing.T, db pgtest.Database) {
 	g, project := start(t, db.URL()), uuid.New()
-	g.setNow(storetest.T)
+	g.setNow(locktest.T)
 	g.queue(project, "damaged")
 	db.Exec(t, "UPDATE gateway_locks.lines SET record = substring(record FROM 1 FOR 30)")
 	g.queue(project, "full")
@@ -36,11 +36,11 @@ func testQueueNeverBlocksRelease(t *testing.T, db pgtest.Database) {
 
 func testOldQueuesArePurged(t *testing.T, db pgtest.Database) {
 	g, project := start(t, db.URL()), uuid.New()
-	g.setNow(storetest.T)
+	g.setNow(locktest.T)
 	g.queue(project, "old")
-	g.setNow(storetest.T.Add(time.Second))
+	g.setNow(locktest.T.Add(time.Second))
 	g.queue(project, "newer")
-	g.setNow(storetest.T.Add(2 * time.Minute))
+	g.setNow(locktest.T.Add(2 * time.Minute))
 	must(t, g.purge(t.Context()))
 	wantRows(t, db, "lines", 1)
 }

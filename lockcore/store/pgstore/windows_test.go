@@ -8,9 +8,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/storage/batcher"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -33,7 +33,7 @@ func (g gateway) wantWindows(project, caller uuid.UUID, hour, second int64) {
 func testWindowsArePurged(t *testing.T, db pgtest.Database) {
 	g := start(t, db.URL())
 	project := uuid.New()
-	midnight := ratelimit.DayStart(storetest.T)
+	midnight := ratelimit.DayStart(locktest.T)
 	g.setNow(midnight)
 	g.wantWindows(project, me, 1, 1)
 
@@ -50,7 +50,7 @@ func testWindowsArePurged(t *testing.T, db pgtest.Database) {
 func testWindowsOnAFullDisk(t *testing.T, db pgtest.Database) {
 	g := start(t, db.URL())
 	project := uuid.New()
-	g.setNow(storetest.T)
+	g.setNow(locktest.T)
 	g.wantWindows(project, me, 1, 1)
 
 	t.Log("no space for a new row")

@@ -15,15 +15,16 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
+	"github.com/project-locks/gateway/internal/testkit/storebench"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
 func BenchmarkList(b *testing.B) {
-	storetest.BenchList(b, openStore(b, redistest.Start(b, "--appendonly", "no").URL()))
+	storebench.List(b, openStore(b, redistest.Start(b, "--appendonly", "no").URL()))
 }
 
 // BenchmarkDecide compares the store with redis-benchmark calling the same script. Results are comparable only within
@@ -31,7 +32,7 @@ func BenchmarkList(b *testing.B) {
 func BenchmarkDecide(b *testing.B) {
 	server := redistest.Start(b, "--appendonly", "no")
 	s, client := openStore(b, server.URL()), server.Client(b)
-	b.Run("store at 64 callers", func(b *testing.B) { storetest.Bench(b, s) })
+	b.Run("store at 64 callers", func(b *testing.B) { storebench.Acquire(b, s) })
 	host, port, err := net.SplitHostPort(server.Addr)
 	must(b, err)
 	script := s.script.Load()
@@ -42,7 +43,7 @@ func BenchmarkDecide(b *testing.B) {
 			args := []string{
 				"-h", host, "-p", port, "-c", "64", "-P", pipeline, "-n", strconv.Itoa(b.N), "-r", "10000", "-q",
 				"EVALSHA", script.hash, "6", project + ":fence", project + ":leases", project + ":names", project + ":quota", project + ":epoch", project + ":lease:__rand_int__",
-				strconv.Itoa(storetest.BenchLimit), "0", "0", "", "", "", "acquire", storetest.Me.String(), "", "60000", "0", "", "",
+				strconv.Itoa(storebench.Limit), "0", "0", "", "", "", "acquire", locktest.Me.String(), "", "60000", "0", "", "",
 			}
 			out, err := exec.CommandContext(context.Background(), "redis-benchmark", args...).CombinedOutput() //nolint:gosec // our own arguments
 			if err != nil {
@@ -88,13 +89,13 @@ func benchPairs(b *testing.B, s store.Store, primary *redistest.Server, projects
 	client := primary.Client(b)
 	charges, before := make([]ratelimit.Charge, projects), cpuSeconds(b, client)
 	for i := range charges {
-		charges[i] = ratelimit.Charge{Project: uuid.New(), Limit: storetest.BenchLimit}
+		charges[i] = ratelimit.Charge{Project: uuid.New(), Limit: storebench.Limit}
 	}
 	var next atomic.Int64
-	storetest.Callers(b, func() error {
+	storebench.Callers(b, func() error {
 		n := int(next.Add(1))
 		charge := charges[n%projects]
-		command := lockcore.Command{Op: lockcore.Acquire, Key: strconv.Itoa(n), Owner: storetest.Me, TTL: time.Minute}
+		command := lockcore.Command{Op: lockcore.Acquire, Key: strconv.Itoa(n), Owner: locktest.Me, TTL: time.Minute}
 		_, acquired := s.Decide(context.Background(), charge, command)
 		command.Op = lockcore.Release
 		_, released := s.Decide(context.Background(), charge, command)

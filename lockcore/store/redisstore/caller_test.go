@@ -18,10 +18,10 @@ import (
 
 	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/wait/deadline"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -49,7 +49,7 @@ func openAt(t testing.TB, c Config, timeout time.Duration, log io.Writer) *redis
 func openWithStoppedClock(t testing.TB, url string, mode Mode, timeout time.Duration) *redisStore {
 	t.Helper()
 	s := openWith(t, url, mode, timeout)
-	s.setNow(storetest.T)
+	s.setNow(locktest.T)
 	return s
 }
 
@@ -79,7 +79,7 @@ func (c *caller) call(op lockcore.Op, key string) (store.Decision, error) {
 	c.t.Helper()
 	ctx := deadline.At(time.Now().Add(2 * c.s.timeout)) // the store's own timeout comes first
 	d, err := c.s.Decide(ctx, ratelimit.Charge{Project: c.project, Limit: 1_000_000},
-		lockcore.Command{Op: op, Key: key, Owner: storetest.Me, TTL: lockcore.MaxTTL})
+		lockcore.Command{Op: op, Key: key, Owner: locktest.Me, TTL: lockcore.MaxTTL})
 	c.count(d, err)
 	return d, err
 }
@@ -171,7 +171,7 @@ func (c *caller) work(ctx context.Context) {
 		}
 		if d, err := c.call(lockcore.Acquire, "key"); err == nil {
 			// The token may stay the same if the last release failed.
-			if !storetest.Owns(d.Lease.Verdict) || d.Lease.FencingToken < last {
+			if !locktest.Owns(d.Lease.Verdict) || d.Lease.FencingToken < last {
 				c.t.Errorf("acquire under load: got %+v, want a lease with a fencing token of at least %d", d.Lease, last)
 			}
 			last = d.Lease.FencingToken

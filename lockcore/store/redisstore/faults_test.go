@@ -14,10 +14,10 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 
 // faultFixture holds a Redis server and the means to inject faults into it.
@@ -185,7 +185,7 @@ func TestFaults(t *testing.T) {
 				config.Recovery = NoRecovery
 			}
 			c := newCaller(t, openAt(t, config, wait, io.Discard))
-			c.s.setNow(storetest.T)
+			c.s.setNow(locktest.T)
 			if !fault.cold {
 				c.mustDecide(lockcore.Acquire, "another")
 			}

@@ -13,11 +13,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/internal/testkit/released"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -35,7 +35,7 @@ func openFixture(t *testing.T, name string) *redisStore {
 		must(t, client.Do(t.Context(), command...).Err())
 	}
 	s := openStore(t, server.URL())
-	s.setNow(storetest.T.Add(time.Minute))
+	s.setNow(locktest.T.Add(time.Minute))
 	return s
 }
 
@@ -48,8 +48,8 @@ func TestReleasedFormats_LoadIntact(t *testing.T) {
 			var want []store.Lock
 			for i, ttl := range []time.Duration{time.Hour, 2 * time.Hour, lockcore.MaxTTL} {
 				want = append(want, store.Lock{Key: fmt.Sprint("report:", i+1), Result: lockcore.Result{
-					Verdict: lockcore.Observed, FencingToken: storetest.T.UnixMicro() + int64(i),
-					AcquiredAt: storetest.T, ExpiresAt: storetest.T.Add(ttl), Holder: holder,
+					Verdict: lockcore.Observed, FencingToken: locktest.T.UnixMicro() + int64(i),
+					AcquiredAt: locktest.T, ExpiresAt: locktest.T.Add(ttl), Holder: holder,
 				}})
 			}
 			if got := decide(t, s, fixtureCharge, lockcore.Command{Op: lockcore.List, Limit: 10}).Page.Locks; !slices.Equal(got, want) {
@@ -59,11 +59,11 @@ func TestReleasedFormats_LoadIntact(t *testing.T) {
 				command lockcore.Command
 				want    lockcore.Verdict
 			}{
-				{lockcore.Command{Op: lockcore.Acquire, Key: "new", Owner: storetest.Other, MaxLeases: 3}, lockcore.LimitReached},
-				{lockcore.Command{Op: lockcore.Acquire, Key: "report:1", Owner: storetest.Other}, lockcore.LockHeld},
-				{lockcore.Command{Op: lockcore.Renew, Key: "report:1", Owner: storetest.Me}, lockcore.Extended},
-				{lockcore.Command{Op: lockcore.Release, Key: "report:2", Owner: storetest.Me}, lockcore.Released},
-				{lockcore.Command{Op: lockcore.Acquire, Key: "expired", Owner: storetest.Other, MaxLeases: 3}, lockcore.TakenOver},
+				{lockcore.Command{Op: lockcore.Acquire, Key: "new", Owner: locktest.Other, MaxLeases: 3}, lockcore.LimitReached},
+				{lockcore.Command{Op: lockcore.Acquire, Key: "report:1", Owner: locktest.Other}, lockcore.LockHeld},
+				{lockcore.Command{Op: lockcore.Renew, Key: "report:1", Owner: locktest.Me}, lockcore.Extended},
+				{lockcore.Command{Op: lockcore.Release, Key: "report:2", Owner: locktest.Me}, lockcore.Released},
+				{lockcore.Command{Op: lockcore.Acquire, Key: "expired", Owner: locktest.Other, MaxLeases: 3}, lockcore.TakenOver},
 			} {
 				c.command.TTL = time.Minute
 				if got := decide(t, s, fixtureCharge, c.command).Lease; got.Verdict != c.want {
@@ -81,9 +81,9 @@ func TestReleasedFormats_FreeAllKeepsFencingCounter(t *testing.T) {
 		if freed, err := s.FreeAll(t.Context(), fixtureCharge.Project); freed != 3 || err != nil {
 			t.Errorf("%s: freed %d locks, %v; want 3", name, freed, err)
 		}
-		s.setNow(storetest.T) // so that the next token comes from the record
-		got := decide(t, s, fixtureCharge, lockcore.Command{Op: lockcore.Acquire, Key: "report:3", Owner: storetest.Other, TTL: time.Minute}).Lease
-		if got.Verdict != lockcore.Granted || got.FencingToken != storetest.T.UnixMicro()+5 {
+		s.setNow(locktest.T) // so that the next token comes from the record
+		got := decide(t, s, fixtureCharge, lockcore.Command{Op: lockcore.Acquire, Key: "report:3", Owner: locktest.Other, TTL: time.Minute}).Lease
+		if got.Verdict != lockcore.Granted || got.FencingToken != locktest.T.UnixMicro()+5 {
 			t.Errorf("%s: acquire after FreeAll: got %+v, want a lease with the sixth fencing token", name, got)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/storage/batcher"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -40,21 +41,21 @@ func TestCallers_AreBoundedAndCountedOnAFullServer(t *testing.T) {
 			t.Fatalf("counting a request: got %+v, %v; want the caller's count to be %d", d.Quota, err, want)
 		}
 	}
-	s.setNow(storetest.T)
-	expect(storetest.Me, 1)
+	s.setNow(locktest.T)
+	expect(locktest.Me, 1)
 	const fill = "for i = 1, ARGV[1] do redis.call('HSET', KEYS[1], i, '1') end return 0"
 	must(t, client.WithTimeout(time.Minute).Eval(t.Context(), fill, []string{key}, ratelimit.MaxCallers-2).Err())
 	must(t, client.ConfigSet(t.Context(), "maxmemory", "1").Err())
-	last := &batcher.Call{Charge: ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: storetest.Other, CallerLimit: 5}}
+	last := &batcher.Call{Charge: ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: locktest.Other, CallerLimit: 5}}
 	tooMany := &batcher.Call{Charge: last.Charge}
 	tooMany.Charge.Caller = uuid.New()
 	if s.run([]*batcher.Call{last, tooMany}); last.Decision.Quota.CallerUsed != 1 || tooMany.Decision.Quota.CallerUsed != 0 {
 		t.Fatalf("two new callers in one script run: got %+v and %+v, want only the first caller to be counted", last, tooMany)
 	}
 	expect(uuid.New(), 0)
-	expect(storetest.Me, 2)
-	s.setNow(storetest.T.Add(ratelimit.Length))
-	expect(storetest.Me, 1)
+	expect(locktest.Me, 2)
+	s.setNow(locktest.T.Add(ratelimit.Length))
+	expect(locktest.Me, 1)
 	if fields, ttl := client.HLen(t.Context(), key).Val(), client.TTL(t.Context(), key).Val(); fields != 2 || ttl <= 0 {
 		t.Errorf("in the next minute: got %d fields and TTL %v, want 2 fields and a positive TTL", fields, ttl)
 	}
@@ -62,7 +63,7 @@ func TestCallers_AreBoundedAndCountedOnAFullServer(t *testing.T) {
 
 func TestExport_ReadsFormat1AndNamesDamagedRecords(t *testing.T) {
 	t.Parallel()
-	server, id, lease := redistest.Start(t), backend.LockID{Project: uuid.New(), Key: "fence"}, storetest.Held(storetest.T)
+	server, id, lease := redistest.Start(t), backend.LockID{Project: uuid.New(), Key: "fence"}, locktest.Held(locktest.T)
 	s, client, key := openStore(t, server.URL()), server.Client(t), writeKeys(id.Project, id.Key)[3]
 	must(t, client.HSet(t.Context(), key, "owner", lease.Owner.String(), "fence", lease.FencingToken,
 		"expires", lease.ExpiresAt.UnixMilli(), "deadline", lease.Deadline().UnixMilli()).Err())

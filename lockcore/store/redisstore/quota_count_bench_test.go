@@ -10,14 +10,14 @@ import (
 
 	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/internal/testkit/storebench"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
 // BenchmarkCount measures Redis's CPU time per forwarded request, both alone and in a script run of 16. It alternates
 // between the kinds of limit so that other load on the machine affects them equally.
 func BenchmarkCount(b *testing.B) {
-	const most = storetest.BenchLimit
+	const most = storebench.Limit
 	charges := map[string]ratelimit.Charge{
 		"minute":     {Limit: most},
 		"caller":     {Limit: most, CallerLimit: most},

@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
@@ -46,29 +47,29 @@ func TestDailyLimit_SkipsNewCallersWhenMemoryIsLow(t *testing.T) {
 		must(t, err)
 		must(t, client.ConfigSet(t.Context(), "maxmemory", strconv.Itoa(used*100/percent)).Err())
 	}
-	s.setNow(storetest.T)
+	s.setNow(locktest.T)
 	must(t, client.SetRange(t.Context(), "ballast", 20<<20, "x").Err()) // so that buffers hardly change the percentage
 
 	fillTo(80)
-	wantToday(storetest.Me, 1)
-	midnight := ratelimit.DayStart(storetest.T).Add(ratelimit.DayLength)
+	wantToday(locktest.Me, 1)
+	midnight := ratelimit.DayStart(locktest.T).Add(ratelimit.DayLength)
 	if left := client.TTL(t.Context(), hashTag(project)+":day").Val(); (left - time.Until(midnight)).Abs() > 10*time.Minute {
 		t.Errorf("the record expires in %v, want it to expire at %v", left, midnight)
 	}
 
 	fillTo(90)
-	wantToday(storetest.Other, 0)
-	wantToday(storetest.Me, 2)
-	lock := lockcore.Command{Op: lockcore.Acquire, Key: "key", Owner: storetest.Me, TTL: time.Minute}
+	wantToday(locktest.Other, 0)
+	wantToday(locktest.Me, 2)
+	lock := lockcore.Command{Op: lockcore.Acquire, Key: "key", Owner: locktest.Me, TTL: time.Minute}
 	decide(t, s, ratelimit.Charge{Project: project}, lock)
 
 	t.Log("a server that hides its limit")
 	fillTo(200)
 	must(t, client.Do(t.Context(), "ACL", "SETUSER", "default", "-info").Err())
-	wantToday(storetest.Other, 0)
-	wantToday(storetest.Me, 3)
+	wantToday(locktest.Other, 0)
+	wantToday(locktest.Me, 3)
 	must(t, client.ConfigSet(t.Context(), "maxmemory", "0").Err())
-	wantToday(storetest.Other, 1)
+	wantToday(locktest.Other, 1)
 }
 
 func TestDailyLimit_CountsNewCallersWhileReplicaStalls(t *testing.T) {
@@ -89,7 +90,7 @@ func TestDailyLimit_CountsNewCallersWhileReplicaStalls(t *testing.T) {
 		return buffers > limit
 	})
 
-	charge := ratelimit.Charge{Project: uuid.New(), Counter: ratelimit.Requests, Caller: storetest.Me, CallerDayLimit: 9}
+	charge := ratelimit.Charge{Project: uuid.New(), Counter: ratelimit.Requests, Caller: locktest.Me, CallerDayLimit: 9}
 	if got := decide(t, s, charge, lockcore.Command{}).Quota; got.CallerDayUsed != 1 {
 		t.Errorf("a new caller's request got %+v, want it counted for the day", got)
 	}

@@ -11,9 +11,9 @@ import (
 
 	"github.com/project-locks/gateway/internal/quota/creditbucket"
 	"github.com/project-locks/gateway/internal/storage/batcher"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -89,7 +89,7 @@ func testBucket(c customer) {
 	c.wantLevel("request after a refund on a full server", c.take(shareOf(perMinuteBucket, 400)), true, 600)
 
 	c.endLevel(perMinuteBucket, 0, ratelimit.End{Amount: 400, Used: 1000})
-	c.store.setNow(storetest.T.Add(time.Minute - 25*time.Millisecond))
+	c.store.setNow(locktest.T.Add(time.Minute - 25*time.Millisecond))
 	c.wantLevel("request while the bucket is overdrawn", c.take(shareOf(perMinuteBucket, 1)), false, 600.25)
 
 	key := hashTag(c.project) + ":bucket:60:" + uuid.Nil.String()
@@ -141,7 +141,7 @@ func TestBuckets_NumberOfPerCallerBucketsIsBounded(t *testing.T) {
 	index := hashTag(c.project) + ":buckets"
 	others := make([]redis.Z, creditbucket.MaxCallers-1)
 	for i := range others {
-		others[i] = redis.Z{Score: float64(storetest.T.Add(time.Second).UnixMilli()), Member: strconv.Itoa(i)}
+		others[i] = redis.Z{Score: float64(locktest.T.Add(time.Second).UnixMilli()), Member: strconv.Itoa(i)}
 	}
 	must(t, c.client.ZAdd(t.Context(), index, others...).Err())
 

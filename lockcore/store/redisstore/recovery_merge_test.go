@@ -11,9 +11,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/project-locks/gateway/internal/storage/backend"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 
 // TestMerge_NewestVersionWinsInAnyOrder restores versions of one lock's record in random order, some of them twice.
@@ -28,7 +28,7 @@ func TestMerge_NewestVersionWinsInAnyOrder(t *testing.T) {
 	version := rapid.Custom(func(t *rapid.T) written {
 		fence := rapid.SampledFrom([]int64{9, 10, 1<<53 - 2, 1<<53 - 1}).Draw(t, "fence")
 		if renewals := rapid.Int64Range(-1, 2).Draw(t, "renewals, or -1 for a release"); renewals >= 0 {
-			return written{ledger.Version{Owner: storetest.Me, Fence: fence, Expires: storetest.T.UnixMilli() + renewals}, renewals}
+			return written{ledger.Version{Owner: locktest.Me, Fence: fence, Expires: locktest.T.UnixMilli() + renewals}, renewals}
 		}
 		return written{ledger.Version{Fence: fence}, math.MaxInt64}
 	})

@@ -1,3 +1,4 @@
+// Package storetest is the conformance suite for store implementations. To use it, call [Run] from a test.
 package storetest
 
 import (
@@ -12,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -89,7 +91,7 @@ type driver struct {
 
 // at sets the store's clock to T + offset.
 func (d *driver) at(offset time.Duration) {
-	d.now = T.Add(offset)
+	d.now = locktest.T.Add(offset)
 	d.SetNow(d.now)
 }
 
@@ -118,10 +120,10 @@ func (d *driver) expect(want lockcore.Verdict, op lockcore.Op, owner uuid.UUID, 
 	d.t.Helper()
 	got := d.decide(op, owner, ttl)
 	if got.Lease.Verdict != want {
-		d.t.Fatalf("%v at T%+v: %v, want %v", op, d.now.Sub(T), got.Lease.Verdict, want)
+		d.t.Fatalf("%v at T%+v: %v, want %v", op, d.now.Sub(locktest.T), got.Lease.Verdict, want)
 	}
 	if !got.At.Equal(d.now) {
-		d.t.Fatalf("decided at T%+v, want T%+v", got.At.Sub(T), d.now.Sub(T))
+		d.t.Fatalf("decided at T%+v, want T%+v", got.At.Sub(locktest.T), d.now.Sub(locktest.T))
 	}
 	return got.Lease
 }
@@ -129,34 +131,34 @@ func (d *driver) expect(want lockcore.Verdict, op lockcore.Op, owner uuid.UUID, 
 func (d *driver) expectHeld(want bool) {
 	d.t.Helper()
 	if got := d.expect(lockcore.Observed, lockcore.Read, uuid.Nil, 0); got.Held() != want {
-		d.t.Fatalf("at T%+v held is %v, want %v", d.now.Sub(T), got.Held(), want)
+		d.t.Fatalf("at T%+v held is %v, want %v", d.now.Sub(locktest.T), got.Held(), want)
 	}
 }
 
 const ttl = 5 * time.Second
 
 func testPhases(t *testing.T, d *driver) {
-	first := d.expect(lockcore.Granted, lockcore.Acquire, Me, ttl)
+	first := d.expect(lockcore.Granted, lockcore.Acquire, locktest.Me, ttl)
 	if want := d.now.Add(ttl); !first.ExpiresAt.Equal(want) {
 		t.Fatalf("expires at %v, want %v", first.ExpiresAt, want)
 	}
 
 	d.at(ttl - lockcore.Margin - time.Microsecond) // the last instant of the held phase
-	again := d.expect(lockcore.Extended, lockcore.Acquire, Me, 2*ttl)
-	renewed := d.expect(lockcore.Extended, lockcore.Renew, Me, ttl)
+	again := d.expect(lockcore.Extended, lockcore.Acquire, locktest.Me, 2*ttl)
+	renewed := d.expect(lockcore.Extended, lockcore.Renew, locktest.Me, ttl)
 	if again.FencingToken != first.FencingToken || renewed.FencingToken != first.FencingToken {
 		t.Fatalf("extending changed the token: %d, %d, %d", first.FencingToken, again.FencingToken, renewed.FencingToken)
 	}
 
-	e := renewed.ExpiresAt.Sub(T)
+	e := renewed.ExpiresAt.Sub(locktest.T)
 	for _, at := range []time.Duration{e - lockcore.Margin, e - time.Microsecond, e, e + lockcore.Grace - time.Microsecond} { // the closing and grace phases
 		d.at(at)
-		d.expect(lockcore.OwnershipLost, lockcore.Acquire, Me, ttl)
-		d.expect(lockcore.OwnershipLost, lockcore.Renew, Me, ttl)
-		d.expect(lockcore.OwnershipLost, lockcore.Renew, Other, ttl)
-		d.expect(lockcore.OwnershipLost, lockcore.Release, Other, 0)
-		refused := d.expect(lockcore.LockHeld, lockcore.Acquire, Other, ttl)
-		if want := T.Add(e + lockcore.Grace); !refused.AvailableAt().Equal(want) {
+		d.expect(lockcore.OwnershipLost, lockcore.Acquire, locktest.Me, ttl)
+		d.expect(lockcore.OwnershipLost, lockcore.Renew, locktest.Me, ttl)
+		d.expect(lockcore.OwnershipLost, lockcore.Renew, locktest.Other, ttl)
+		d.expect(lockcore.OwnershipLost, lockcore.Release, locktest.Other, 0)
+		refused := d.expect(lockcore.LockHeld, lockcore.Acquire, locktest.Other, ttl)
+		if want := locktest.T.Add(e + lockcore.Grace); !refused.AvailableAt().Equal(want) {
 			t.Fatalf("available at %v, want %v", refused.AvailableAt(), want)
 		}
 		d.expectHeld(true)
@@ -164,18 +166,18 @@ func testPhases(t *testing.T, d *driver) {
 
 	d.at(e + lockcore.Grace) // the lock is free
 	d.expectHeld(false)
-	d.expect(lockcore.OwnershipLost, lockcore.Renew, Me, ttl)
+	d.expect(lockcore.OwnershipLost, lockcore.Renew, locktest.Me, ttl)
 	d.expectHeld(false)
-	taken := d.expect(lockcore.TakenOver, lockcore.Acquire, Other, ttl)
+	taken := d.expect(lockcore.TakenOver, lockcore.Acquire, locktest.Other, ttl)
 	if taken.FencingToken <= first.FencingToken {
 		t.Fatalf("new token %d is not above %d", taken.FencingToken, first.FencingToken)
 	}
 
-	d.expect(lockcore.OwnershipLost, lockcore.Release, Me, 0) // a late release
+	d.expect(lockcore.OwnershipLost, lockcore.Release, locktest.Me, 0) // a late release
 	d.expectHeld(true)
-	d.expect(lockcore.Released, lockcore.Release, Other, 0)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Other, 0)
 	d.expectHeld(false)
-	d.expect(lockcore.Released, lockcore.Release, Other, 0)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Other, 0)
 }
 
 func testTakeover(_ *testing.T, d *driver) {
@@ -185,32 +187,32 @@ func testTakeover(_ *testing.T, d *driver) {
 		by    uuid.UUID
 		want  lockcore.Verdict
 	}{
-		{ttl + lockcore.Grace, Other, lockcore.TakenOver},
-		{purgeable - time.Microsecond, Other, lockcore.TakenOver},
-		{purgeable, Other, lockcore.Granted},
-		{ttl + lockcore.Grace, Me, lockcore.Granted}, // the same owner again
+		{ttl + lockcore.Grace, locktest.Other, lockcore.TakenOver},
+		{purgeable - time.Microsecond, locktest.Other, lockcore.TakenOver},
+		{purgeable, locktest.Other, lockcore.Granted},
+		{ttl + lockcore.Grace, locktest.Me, lockcore.Granted}, // the same owner again
 	} {
 		start := time.Duration(round) * time.Hour
 		d.at(start)
-		d.expect(lockcore.Granted, lockcore.Acquire, Me, ttl)
+		d.expect(lockcore.Granted, lockcore.Acquire, locktest.Me, ttl)
 		d.at(start + c.after)
 		d.expectHeld(false)
 		d.expect(c.want, lockcore.Acquire, c.by, ttl)
 	}
 
-	d.expect(lockcore.Released, lockcore.Release, Me, 0)
-	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl) // not a takeover, because the last lease was released
+	d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
+	d.expect(lockcore.Granted, lockcore.Acquire, locktest.Other, ttl) // not a takeover, because the last lease was released
 }
 
 func testFencing(t *testing.T, d *driver) {
 	var last int64
 	for round, end := range []func(){
-		func() { d.expect(lockcore.Released, lockcore.Release, Me, 0) },
+		func() { d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0) },
 		func() { d.expect(lockcore.Released, lockcore.ForceRelease, uuid.Nil, 0) },
 		func() { d.at(time.Minute) },
 		func() {},
 	} {
-		got := d.expect(lockcore.Granted, lockcore.Acquire, Me, ttl)
+		got := d.expect(lockcore.Granted, lockcore.Acquire, locktest.Me, ttl)
 		if got.FencingToken <= last {
 			t.Fatalf("round %d: token %d is not above %d", round, got.FencingToken, last)
 		}
@@ -226,7 +228,7 @@ func testNamesApart(t *testing.T, d *driver) {
 
 	for _, project := range projects {
 		for i, name := range names {
-			got := d.decideKey(project, name, lockcore.Acquire, Me, ttl)
+			got := d.decideKey(project, name, lockcore.Acquire, locktest.Me, ttl)
 			if got.Lease.Verdict != lockcore.Granted {
 				t.Fatalf("acquire of %q: %v", name, got.Lease.Verdict)
 			}
@@ -237,7 +239,7 @@ func testNamesApart(t *testing.T, d *driver) {
 	}
 
 	for _, name := range names {
-		d.decideKey(projects[0], name, lockcore.Release, Me, 0)
+		d.decideKey(projects[0], name, lockcore.Release, locktest.Me, 0)
 		if !d.decideKey(projects[1], name, lockcore.Read, uuid.Nil, 0).Lease.Held() {
 			t.Fatalf("releasing %q also released it in another project", name)
 		}
@@ -250,7 +252,7 @@ func testCounting(t *testing.T, d *driver) {
 		lockcore.NoOp, lockcore.Read, lockcore.Acquire, lockcore.Acquire, lockcore.Renew,
 		lockcore.Release, lockcore.Release, lockcore.Renew, lockcore.ForceRelease, lockcore.NoOp,
 	} {
-		got := d.decide(op, Me, ttl).Quota
+		got := d.decide(op, locktest.Me, ttl).Quota
 		want := ratelimit.NewResult(true, 20, int64(i+1), d.now)
 		if got != want {
 			t.Fatalf("request %d (%v): quota %+v, want %+v", i+1, op, got, want)
@@ -274,7 +276,7 @@ func testSeparateCounters(t *testing.T, d *driver) {
 func testLimit(t *testing.T, d *driver) {
 	d.limit = 3
 	d.at(10 * time.Second)
-	d.decide(lockcore.Acquire, Me, lockcore.MaxTTL)
+	d.decide(lockcore.Acquire, locktest.Me, lockcore.MaxTTL)
 	d.decide(lockcore.Read, uuid.Nil, 0)
 	d.decide(lockcore.NoOp, uuid.Nil, 0)
 
@@ -312,22 +314,22 @@ func testReserve(t *testing.T, d *driver) {
 		return d.run(charge, lockcore.Command{Op: op, Key: key, Owner: owner, TTL: ttl}).Quota.Admitted
 	}
 
-	d.decide(lockcore.Acquire, Me, ttl) // uses up the limit
+	d.decide(lockcore.Acquire, locktest.Me, ttl) // uses up the limit
 	for _, c := range []struct {
 		op    lockcore.Op
 		key   string
 		owner uuid.UUID
 		want  bool
 	}{
-		{lockcore.Acquire, "key", Me, false},
-		{lockcore.Read, "key", Me, false},
-		{lockcore.ForceRelease, "key", Me, false},
-		{lockcore.Renew, "key", Other, false},
-		{lockcore.Release, "key", Other, false},
-		{lockcore.Release, "free", Me, false}, // releasing a free lock is valid, but only holders may use the reserve
-		{lockcore.Renew, "key", Me, true},
-		{lockcore.Release, "key", Me, true},
-		{lockcore.Release, "key", Me, false},
+		{lockcore.Acquire, "key", locktest.Me, false},
+		{lockcore.Read, "key", locktest.Me, false},
+		{lockcore.ForceRelease, "key", locktest.Me, false},
+		{lockcore.Renew, "key", locktest.Other, false},
+		{lockcore.Release, "key", locktest.Other, false},
+		{lockcore.Release, "free", locktest.Me, false}, // releasing a free lock is valid, but only holders may use the reserve
+		{lockcore.Renew, "key", locktest.Me, true},
+		{lockcore.Release, "key", locktest.Me, true},
+		{lockcore.Release, "key", locktest.Me, false},
 	} {
 		if got := admitted(c.op, c.key, c.owner); got != c.want {
 			t.Fatalf("%v of %q by %v over the quota: admitted %v, want %v", c.op, c.key, c.owner, got, c.want)
@@ -342,7 +344,7 @@ func testLeaseLimit(t *testing.T, d *driver) {
 	acquire := func(key string, want lockcore.Verdict, leases int64) {
 		t.Helper()
 		got := d.run(ratelimit.Charge{Project: d.project, Limit: d.limit},
-			lockcore.Command{Op: lockcore.Acquire, Key: key, Owner: Me, TTL: ttl, MaxLeases: 2}).Lease
+			lockcore.Command{Op: lockcore.Acquire, Key: key, Owner: locktest.Me, TTL: ttl, MaxLeases: 2}).Lease
 		if got.Verdict != want || got.Leases != leases {
 			t.Fatalf("acquiring %q: %v with %d leases, want %v with %d", key, got.Verdict, got.Leases, want, leases)
 		}
@@ -354,7 +356,7 @@ func testLeaseLimit(t *testing.T, d *driver) {
 	acquire("c", lockcore.LimitReached, 2)
 	acquire("a", lockcore.Extended, 0)
 
-	d.decideKey(d.project, "b", lockcore.Release, Me, 0)
+	d.decideKey(d.project, "b", lockcore.Release, locktest.Me, 0)
 	acquire("c", lockcore.Granted, 2)
 
 	d.at(time.Second + ttl + lockcore.Grace - time.Microsecond)
@@ -378,29 +380,29 @@ func testFreeAll(t *testing.T, d *driver) {
 	}
 
 	other := uuid.New()
-	d.decideKey(other, "key", lockcore.Acquire, Me, ttl)
+	d.decideKey(other, "key", lockcore.Acquire, locktest.Me, ttl)
 	free(0)
 
-	d.decideKey(d.project, "ended", lockcore.Acquire, Me, ttl)
+	d.decideKey(d.project, "ended", lockcore.Acquire, locktest.Me, ttl)
 	d.at(time.Minute)
-	d.decideKey(other, "key", lockcore.Acquire, Me, ttl)
+	d.decideKey(other, "key", lockcore.Acquire, locktest.Me, ttl)
 	const locks = 1500
-	parallel(locks, func(i int) { d.decideKey(d.project, fmt.Sprint(i), lockcore.Acquire, Me, ttl) })
+	parallel(locks, func(i int) { d.decideKey(d.project, fmt.Sprint(i), lockcore.Acquire, locktest.Me, ttl) })
 	free(locks)
 
 	for _, key := range []string{"0", "1499"} {
-		if d.decideKey(d.project, key, lockcore.Read, Me, 0).Lease.Held() {
+		if d.decideKey(d.project, key, lockcore.Read, locktest.Me, 0).Lease.Held() {
 			t.Fatalf("%s is still held", key)
 		}
 	}
-	if !d.decideKey(other, "key", lockcore.Read, Me, 0).Lease.Held() {
+	if !d.decideKey(other, "key", lockcore.Read, locktest.Me, 0).Lease.Held() {
 		t.Fatal("freed a lock of another project")
 	}
 }
 
 func testList(t *testing.T, d *driver) {
 	acquire := func(project uuid.UUID, key string, ttl time.Duration) {
-		d.run(ratelimit.Charge{Project: project, Limit: d.limit}, lockcore.Command{Op: lockcore.Acquire, Key: key, Owner: Me, TTL: ttl, Holder: "cron-3 pid 4711"})
+		d.run(ratelimit.Charge{Project: project, Limit: d.limit}, lockcore.Command{Op: lockcore.Acquire, Key: key, Owner: locktest.Me, TTL: ttl, Holder: "cron-3 pid 4711"})
 	}
 
 	acquire(uuid.New(), "a:other", time.Hour)
@@ -409,7 +411,7 @@ func testList(t *testing.T, d *driver) {
 	}
 	acquire(d.project, "a:1a", ttl)
 	d.at(time.Minute)
-	d.decideKey(d.project, "a:3", lockcore.Release, Me, 0)
+	d.decideKey(d.project, "a:3", lockcore.Release, locktest.Me, 0)
 
 	list := func(prefix, after string, limit int) *store.Page {
 		t.Helper()
@@ -466,14 +468,14 @@ func testList(t *testing.T, d *driver) {
 }
 
 func testReleased(t *testing.T, d *driver) {
-	wait := lockcore.Command{Op: lockcore.Acquire, Key: "key", Owner: Other, TTL: ttl, Waiting: lockcore.First}
+	wait := lockcore.Command{Op: lockcore.Acquire, Key: "key", Owner: locktest.Other, TTL: ttl, Waiting: lockcore.First}
 	for range 1000 { // the store may need a moment to connect
-		d.expect(lockcore.Granted, lockcore.Acquire, Me, ttl)
+		d.expect(lockcore.Granted, lockcore.Acquire, locktest.Me, ttl)
 		if got := d.run(ratelimit.Charge{Project: d.project, Limit: d.limit}, wait); got.Lease.Verdict != lockcore.LockHeld {
 			t.Fatalf("%v, want the lock to be held", got.Lease.Verdict)
 		}
-		d.expect(lockcore.Extended, lockcore.Renew, Me, ttl) // a renewal must preserve the flag that a request is waiting
-		d.expect(lockcore.Released, lockcore.Release, Me, 0)
+		d.expect(lockcore.Extended, lockcore.Renew, locktest.Me, ttl) // a renewal must preserve the flag that a request is waiting
+		d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
 
 		select {
 		case key := <-d.released:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -39,7 +40,7 @@ func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 }
 
 // midnight is the start of the first UTC day after T.
-var midnight = time.Date(T.Year(), T.Month(), T.Day()+1, 0, 0, 0, 0, time.UTC)
+var midnight = time.Date(locktest.T.Year(), locktest.T.Month(), locktest.T.Day()+1, 0, 0, 0, 0, time.UTC)
 
 // gateways simulates several gateways that take turns counting one project's forwarded requests.
 type gateways struct {
@@ -80,22 +81,22 @@ func testDay(t *testing.T, g *gateways) {
 		admitted bool
 		used     perQuota
 	}{
-		{"first request", 0, Me, perQuota{3, 2, 3}, true, perQuota{1, 1, 1}},
-		{"last request of the caller's minute", 0, Me, perQuota{3, 2, 3}, true, perQuota{2, 2, 2}},
-		{"over the caller's minute, which costs the day nothing", 0, Me, perQuota{3, 2, 3}, false, perQuota{2, 2, 2}},
-		{"another caller", 0, Other, perQuota{3, 2, 3}, true, perQuota{3, 1, 1}},
-		{"over the project's minute, which costs the day nothing", 0, Other, perQuota{3, 2, 3}, false, perQuota{3, 1, 1}},
-		{"last request of the day, an hour later", time.Hour, Me, perQuota{3, 2, 3}, true, perQuota{1, 1, 3}},
-		{"over the day, which costs the minutes nothing", time.Hour, Me, perQuota{3, 2, 3}, false, perQuota{1, 1, 3}},
-		{"without a limit per day", time.Hour, Me, perQuota{3, 2, 0}, true, perQuota{2, 2, 0}},
-		{"day's limit raised", 2 * time.Hour, Me, perQuota{3, 2, 4}, true, perQuota{1, 1, 4}},
-		{"day's limit lowered", 2 * time.Hour, Me, perQuota{3, 2, 1}, false, perQuota{1, 1, 4}},
-		{"no other limit", 3 * time.Hour, Other, perQuota{0, 0, 2}, true, perQuota{0, 0, 2}},
-		{"no other limit, over the day", 3 * time.Hour, Other, perQuota{0, 0, 2}, false, perQuota{0, 0, 2}},
-		{"last microsecond of the day", lastMoment, Me, perQuota{3, 2, 4}, false, perQuota{0, 0, 4}},
-		{"midnight", 24 * time.Hour, Me, perQuota{3, 2, 4}, true, perQuota{1, 1, 1}},
-		{"midnight, another caller", 24 * time.Hour, Other, perQuota{3, 0, 2}, true, perQuota{2, 0, 1}},
-		{"a week later", 7 * 24 * time.Hour, Me, perQuota{3, 2, 4}, true, perQuota{1, 1, 1}},
+		{"first request", 0, locktest.Me, perQuota{3, 2, 3}, true, perQuota{1, 1, 1}},
+		{"last request of the caller's minute", 0, locktest.Me, perQuota{3, 2, 3}, true, perQuota{2, 2, 2}},
+		{"over the caller's minute, which costs the day nothing", 0, locktest.Me, perQuota{3, 2, 3}, false, perQuota{2, 2, 2}},
+		{"another caller", 0, locktest.Other, perQuota{3, 2, 3}, true, perQuota{3, 1, 1}},
+		{"over the project's minute, which costs the day nothing", 0, locktest.Other, perQuota{3, 2, 3}, false, perQuota{3, 1, 1}},
+		{"last request of the day, an hour later", time.Hour, locktest.Me, perQuota{3, 2, 3}, true, perQuota{1, 1, 3}},
+		{"over the day, which costs the minutes nothing", time.Hour, locktest.Me, perQuota{3, 2, 3}, false, perQuota{1, 1, 3}},
+		{"without a limit per day", time.Hour, locktest.Me, perQuota{3, 2, 0}, true, perQuota{2, 2, 0}},
+		{"day's limit raised", 2 * time.Hour, locktest.Me, perQuota{3, 2, 4}, true, perQuota{1, 1, 4}},
+		{"day's limit lowered", 2 * time.Hour, locktest.Me, perQuota{3, 2, 1}, false, perQuota{1, 1, 4}},
+		{"no other limit", 3 * time.Hour, locktest.Other, perQuota{0, 0, 2}, true, perQuota{0, 0, 2}},
+		{"no other limit, over the day", 3 * time.Hour, locktest.Other, perQuota{0, 0, 2}, false, perQuota{0, 0, 2}},
+		{"last microsecond of the day", lastMoment, locktest.Me, perQuota{3, 2, 4}, false, perQuota{0, 0, 4}},
+		{"midnight", 24 * time.Hour, locktest.Me, perQuota{3, 2, 4}, true, perQuota{1, 1, 1}},
+		{"midnight, another caller", 24 * time.Hour, locktest.Other, perQuota{3, 0, 2}, true, perQuota{2, 0, 1}},
+		{"a week later", 7 * 24 * time.Hour, locktest.Me, perQuota{3, 2, 4}, true, perQuota{1, 1, 1}},
 	} {
 		now := midnight.Add(c.at)
 		g.setNow(now)
@@ -112,7 +113,7 @@ func testDay(t *testing.T, g *gateways) {
 	}
 
 	g.project = uuid.New()
-	if !g.count(ratelimit.Charge{Caller: Me, CallerDayLimit: 1}).Admitted {
+	if !g.count(ratelimit.Charge{Caller: locktest.Me, CallerDayLimit: 1}).Admitted {
 		t.Error("a caller's day was counted in another project")
 	}
 }
@@ -155,7 +156,7 @@ func testDayCallers(t *testing.T, g *gateways) {
 		return got.CallerDayUsed
 	}
 	g.setNow(midnight)
-	countToday(Me)
+	countToday(locktest.Me)
 
 	const senders = 500
 	var counted atomic.Int64
@@ -167,12 +168,12 @@ func testDayCallers(t *testing.T, g *gateways) {
 	if got := 1 + counted.Load(); got != ratelimit.MaxDayCallers {
 		t.Errorf("%d callers were counted, want %d", got, ratelimit.MaxDayCallers)
 	}
-	if known, further := countToday(Me), countToday(Other); known != 2 || further != 0 {
+	if known, further := countToday(locktest.Me), countToday(locktest.Other); known != 2 || further != 0 {
 		t.Errorf("a known caller has the count %d and a further one %d, want 2 and 0", known, further)
 	}
 
 	g.setNow(midnight.Add(24 * time.Hour))
-	if got := countToday(Other); got != 1 {
+	if got := countToday(locktest.Other); got != 1 {
 		t.Errorf("on the next day, a new caller has the count %d, want 1", got)
 	}
 }
@@ -181,15 +182,15 @@ func testDayCallers(t *testing.T, g *gateways) {
 // algorithm itself is covered by ratelimit/testdata/window.json.
 func testBlock(t *testing.T, g *gateways) {
 	const limit = 1_000_000
-	g.setNow(T)
+	g.setNow(locktest.T)
 	for i, c := range []struct {
 		charge      ratelimit.Charge
 		used, ahead int64
 	}{
 		{ratelimit.Charge{Limit: limit, Ahead: 50}, 51, 50},
 		{ratelimit.Charge{Limit: limit}, 52, 0},
-		{ratelimit.Charge{Unused: 20, CountedIn: T}, 32, 0},
-		{ratelimit.Charge{Unused: 20, CountedIn: T.Add(-ratelimit.Length)}, 32, 0},
+		{ratelimit.Charge{Unused: 20, CountedIn: locktest.T}, 32, 0},
+		{ratelimit.Charge{Unused: 20, CountedIn: locktest.T.Add(-ratelimit.Length)}, 32, 0},
 		{ratelimit.Charge{Limit: limit}, 33, 0},
 	} {
 		if got := g.count(c.charge); !got.Admitted || got.Used != c.used || got.Ahead != c.ahead {

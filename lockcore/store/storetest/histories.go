@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 	"pgregory.net/rapid"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -84,7 +85,7 @@ func testRandomHistories(t *testing.T, d *driver) {
 			command := lockcore.Command{
 				Op:    rapid.SampledFrom(lockcore.Ops[:]).Draw(r, "op"),
 				Key:   rapid.SampledFrom([]string{"a", "a:b", "c"}).Draw(r, "key"),
-				Owner: rapid.SampledFrom([]uuid.UUID{Me, Other}).Draw(r, "owner"),
+				Owner: rapid.SampledFrom([]uuid.UUID{locktest.Me, locktest.Other}).Draw(r, "owner"),
 				TTL:   rapid.SampledFrom([]time.Duration{lockcore.MinTTL, 7 * time.Second, lockcore.MaxTTL}).Draw(r, "ttl"),
 
 				Holder:    rapid.SampledFrom([]string{"", "cron-3 pid 4711"}).Draw(r, "holder"),
@@ -102,7 +103,7 @@ func testRandomHistories(t *testing.T, d *driver) {
 				r.Fatalf("%v by %v at T%+v:\n got %+v\nwant %+v", command.Op, command.Owner, elapsed, got, want)
 			}
 
-			if Owns(got.Lease.Verdict) {
+			if locktest.Owns(got.Lease.Verdict) {
 				if got.Lease.FencingToken < tokens[at].FencingToken {
 					r.Fatalf("token %d of %q after %d", got.Lease.FencingToken, command.Key, tokens[at].FencingToken)
 				}
@@ -110,9 +111,4 @@ func testRandomHistories(t *testing.T, d *driver) {
 			}
 		}
 	})
-}
-
-// Owns reports whether a verdict means that the caller owns the lock.
-func Owns(v lockcore.Verdict) bool {
-	return v == lockcore.Granted || v == lockcore.TakenOver || v == lockcore.Extended
 }

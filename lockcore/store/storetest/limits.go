@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -56,21 +57,21 @@ func testAllOrNone(t *testing.T, g *gateways) {
 		admitted bool
 		used     []int64 // the project's per-minute count (limit 4), then one count per entry in limits
 	}{
-		{"first request", 0, Me, usual, true, []int64{1, 1, 1, 1}},
-		{"last request of the second", 0, Me, usual, true, []int64{2, 2, 2, 2}},
-		{"over the second, in its last microsecond", time.Second - time.Microsecond, Other, usual, false, []int64{2, 2, 0, 2}},
-		{"the next second", time.Second, Me, usual, true, []int64{3, 1, 3, 3}},
-		{"over the caller's window", time.Second, Me, usual, false, []int64{3, 1, 3, 3}},
-		{"another caller", time.Second, Other, usual, true, []int64{4, 2, 1, 4}},
-		{"over the project's minute", 2 * time.Second, Other, usual, false, []int64{4, 0, 1, 4}},
-		{"last request of the long window", time.Hour, Other, usual, true, []int64{1, 1, 2, 5}},
-		{"over the long window", long - time.Microsecond, Other, usual, false, []int64{0, 0, 2, 5}},
-		{"a raised limit keeps its count", long - time.Microsecond, Other, raised, true, []int64{1, 6}},
-		{"and so does a lowered one", long - time.Microsecond, Other, usual, false, []int64{1, 0, 2, 6}},
-		{"a route has its own counts", long - time.Microsecond, Other, ofRoute, true, []int64{2, 1, 1, 3}},
-		{"the next long window", long, Me, ofRoute, true, []int64{1, 1, 1, 1}},
-		{"counts that began together are all kept", long, Me, ofRoute, true, []int64{2, 2, 2, 2}},
-		{"the others have begun again too", long, Other, usual, true, []int64{3, 1, 1, 1}},
+		{"first request", 0, locktest.Me, usual, true, []int64{1, 1, 1, 1}},
+		{"last request of the second", 0, locktest.Me, usual, true, []int64{2, 2, 2, 2}},
+		{"over the second, in its last microsecond", time.Second - time.Microsecond, locktest.Other, usual, false, []int64{2, 2, 0, 2}},
+		{"the next second", time.Second, locktest.Me, usual, true, []int64{3, 1, 3, 3}},
+		{"over the caller's window", time.Second, locktest.Me, usual, false, []int64{3, 1, 3, 3}},
+		{"another caller", time.Second, locktest.Other, usual, true, []int64{4, 2, 1, 4}},
+		{"over the project's minute", 2 * time.Second, locktest.Other, usual, false, []int64{4, 0, 1, 4}},
+		{"last request of the long window", time.Hour, locktest.Other, usual, true, []int64{1, 1, 2, 5}},
+		{"over the long window", long - time.Microsecond, locktest.Other, usual, false, []int64{0, 0, 2, 5}},
+		{"a raised limit keeps its count", long - time.Microsecond, locktest.Other, raised, true, []int64{1, 6}},
+		{"and so does a lowered one", long - time.Microsecond, locktest.Other, usual, false, []int64{1, 0, 2, 6}},
+		{"a route has its own counts", long - time.Microsecond, locktest.Other, ofRoute, true, []int64{2, 1, 1, 3}},
+		{"the next long window", long, locktest.Me, ofRoute, true, []int64{1, 1, 1, 1}},
+		{"counts that began together are all kept", long, locktest.Me, ofRoute, true, []int64{2, 2, 2, 2}},
+		{"the others have begun again too", long, locktest.Other, usual, true, []int64{3, 1, 1, 1}},
 	} {
 		g.setNow(midnight.Add(c.at))
 		got := g.count(ratelimit.Charge{Limit: 4, Caller: c.caller, Limits: c.limits})
@@ -80,14 +81,14 @@ func testAllOrNone(t *testing.T, g *gateways) {
 	}
 
 	g.project = uuid.New()
-	if used := listedCounts(g.count(ratelimit.Charge{Caller: Me, Limits: usual})); !slices.Equal(used, []int64{1, 1, 1}) {
+	if used := listedCounts(g.count(ratelimit.Charge{Caller: locktest.Me, Limits: usual})); !slices.Equal(used, []int64{1, 1, 1}) {
 		t.Errorf("another project's first request has the counts %v, want 1 each", used)
 	}
 }
 
 func testCallerAndRoute(t *testing.T, g *gateways) {
 	route := ratelimit.Limit{Scope: ratelimit.AsCaller, ID: someRoute, Period: ratelimit.Length, Max: 3}
-	both := ratelimit.Charge{Caller: Me, CallerLimit: 9, CallerDayLimit: 9, Limits: ratelimit.NewLimits(route)}
+	both := ratelimit.Charge{Caller: locktest.Me, CallerLimit: 9, CallerDayLimit: 9, Limits: ratelimit.NewLimits(route)}
 	expect := func(step string, admitted bool, want ...int64) {
 		t.Helper()
 		got := g.count(both)
@@ -109,7 +110,7 @@ func testCallerAndRoute(t *testing.T, g *gateways) {
 
 func testParallelWindows(t *testing.T, g *gateways) {
 	limits := ratelimit.NewLimits(shared(10, time.Second), perCaller(8, time.Hour))
-	callers := [...]uuid.UUID{Me, Other, uuid.New()}
+	callers := [...]uuid.UUID{locktest.Me, locktest.Other, uuid.New()}
 	for second, want := range []int64{10, 10, 4, 0} {
 		g.setNow(midnight.Add(time.Duration(second) * time.Second))
 		var admitted atomic.Int64
@@ -146,10 +147,10 @@ func testPeriodCallers(t *testing.T, g *gateways) {
 		g.count(ratelimit.Charge{Caller: uuid.New(), Limits: ratelimit.NewLimits(many...)})
 	})
 
-	expect("the last count that fits", Me, 1, 0, 1, 1)
-	expect("a further caller", Other, 0, 0, 2, 1)
-	expect("a known caller", Me, 2, 0, 3, 2)
+	expect("the last count that fits", locktest.Me, 1, 0, 1, 1)
+	expect("a further caller", locktest.Other, 0, 0, 2, 1)
+	expect("a known caller", locktest.Me, 2, 0, 3, 2)
 
 	g.setNow(midnight.Add(period))
-	expect("the next window", Other, 1, 1, 1, 1)
+	expect("the next window", locktest.Other, 1, 1, 1, 1)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -40,13 +41,13 @@ func (d *driver) expectMark(want lockcore.Result) {
 }
 
 func testMarkWritten(t *testing.T, d *driver) {
-	first := d.job(lockcore.Acquire, Me, 0)
+	first := d.job(lockcore.Acquire, locktest.Me, 0)
 	if first.Mark != (lockcore.Result{Verdict: lockcore.Observed}) {
 		t.Fatalf("before the first run: %+v", first.Mark)
 	}
 
 	d.at(55 * time.Second)
-	written := d.job(lockcore.Release, Me, 50*time.Second).Mark
+	written := d.job(lockcore.Release, locktest.Me, 50*time.Second).Mark
 	want := lockcore.Result{
 		Verdict: lockcore.Granted, FencingToken: d.now.UnixMicro(), Holder: markHolder,
 		AcquiredAt: d.now.Truncate(time.Millisecond).Add(-50 * time.Second), ExpiresAt: d.now.Truncate(time.Millisecond).Add(time.Hour),
@@ -56,10 +57,10 @@ func testMarkWritten(t *testing.T, d *driver) {
 	}
 
 	d.expectMark(want)
-	if next := d.expect(lockcore.Granted, lockcore.Acquire, Other, time.Minute); next.FencingToken <= want.FencingToken || next.Leases != 2 {
+	if next := d.expect(lockcore.Granted, lockcore.Acquire, locktest.Other, time.Minute); next.FencingToken <= want.FencingToken || next.Leases != 2 {
 		t.Errorf("the mark isn't a lease like others: the next one is %+v", next)
 	}
-	if got := d.job(lockcore.Acquire, Other, 0).Mark; got.FencingToken != want.FencingToken {
+	if got := d.job(lockcore.Acquire, locktest.Other, 0).Mark; got.FencingToken != want.FencingToken {
 		t.Errorf("the acquire has read %+v", got)
 	}
 }
@@ -72,20 +73,20 @@ func testMarkNeedsLease(t *testing.T, d *driver) {
 		d.expectMark(lockcore.Result{})
 	}
 
-	tries("free lock", Me)
-	d.job(lockcore.Acquire, Me, 0)
-	tries("another owner", Other)
+	tries("free lock", locktest.Me)
+	d.job(lockcore.Acquire, locktest.Me, 0)
+	tries("another owner", locktest.Other)
 	d.at(time.Minute + lockcore.Grace)
-	tries("expired lease", Me)
+	tries("expired lease", locktest.Me)
 }
 
 func testMarkRepeated(t *testing.T, d *driver) {
-	d.job(lockcore.Acquire, Me, 0)
-	written := d.job(lockcore.Release, Me, 0).Mark
+	d.job(lockcore.Acquire, locktest.Me, 0)
+	written := d.job(lockcore.Release, locktest.Me, 0).Mark
 
 	d.at(time.Second)
 	for _, want := range []lockcore.Verdict{lockcore.Released, lockcore.OwnershipLost} {
-		got := d.job(lockcore.Release, Me, 0)
+		got := d.job(lockcore.Release, locktest.Me, 0)
 		if got.Lease.Verdict != want || got.Mark.Verdict != lockcore.Observed || got.Mark.FencingToken != written.FencingToken {
 			t.Errorf("got %+v, want %v and the same mark", got, want)
 		}
@@ -93,21 +94,21 @@ func testMarkRepeated(t *testing.T, d *driver) {
 			t.Errorf("another lock token gets the confirmation %+v", got)
 		}
 		d.expectMark(written)
-		d.decide(lockcore.Acquire, Other, time.Minute)
+		d.decide(lockcore.Acquire, locktest.Other, time.Minute)
 	}
 }
 
 func testMarkReplaced(t *testing.T, d *driver) {
-	d.decideKey(d.project, "key.done", lockcore.Acquire, Other, lockcore.MaxTTL)
+	d.decideKey(d.project, "key.done", lockcore.Acquire, locktest.Other, lockcore.MaxTTL)
 	d.at(10 * time.Second)
-	d.decide(lockcore.Acquire, Me, time.Minute)
-	written := d.job(lockcore.Release, Me, 0).Mark
+	d.decide(lockcore.Acquire, locktest.Me, time.Minute)
+	written := d.job(lockcore.Release, locktest.Me, 0).Mark
 	if written.Verdict != lockcore.Granted {
 		t.Fatalf("got %+v", written)
 	}
 
-	d.decide(lockcore.Acquire, Other, time.Minute)
-	if got := d.job(lockcore.Release, Other, time.Second).Mark; got.Verdict != lockcore.Observed {
+	d.decide(lockcore.Acquire, locktest.Other, time.Minute)
+	if got := d.job(lockcore.Release, locktest.Other, time.Second).Mark; got.Verdict != lockcore.Observed {
 		t.Errorf("after an earlier run: %+v", got)
 	}
 	d.expectMark(written)
@@ -115,13 +116,13 @@ func testMarkReplaced(t *testing.T, d *driver) {
 
 func testMarkAtLimits(t *testing.T, d *driver) {
 	d.limit = 1
-	d.job(lockcore.Acquire, Me, 0)
-	if got := d.job(lockcore.Release, Me, 0); got.Mark.Verdict != lockcore.Granted {
+	d.job(lockcore.Acquire, locktest.Me, 0)
+	if got := d.job(lockcore.Release, locktest.Me, 0); got.Mark.Verdict != lockcore.Granted {
 		t.Fatalf("over the quota, and with the last lease: %+v", got)
 	}
 
 	d.limit = 100
-	if got := d.job(lockcore.Acquire, Other, 0); got.Lease.Verdict != lockcore.LimitReached || got.Lease.Leases != 1 || !got.Mark.Held() {
+	if got := d.job(lockcore.Acquire, locktest.Other, 0); got.Lease.Verdict != lockcore.LimitReached || got.Lease.Leases != 1 || !got.Mark.Held() {
 		t.Errorf("a standby gets %+v, want a refusal with the mark", got)
 	}
 }

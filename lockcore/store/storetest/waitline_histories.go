@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/project-locks/gateway/internal/protocol/slots"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/internal/waitline"
@@ -137,7 +138,7 @@ func testRandomLines(t *testing.T, d *driver) {
 			switch {
 			case isNew && conflicts:
 				r.Fatalf("%s was granted as %+v during %+v", key, got.Lease, last)
-			case Owns(got.Lease.Verdict):
+			case locktest.Owns(got.Lease.Verdict):
 				believed[key] = got.Lease
 			case got.Lease.Verdict == lockcore.Released:
 				believed[key] = lockcore.Result{FencingToken: last.FencingToken}

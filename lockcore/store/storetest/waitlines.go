@@ -10,6 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/internal/storage/backend"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -66,7 +67,7 @@ func (p *poller) expect(want lockcore.Verdict) store.Decision {
 
 	got := p.d.run(charge, p.command)
 	if got.Lease.Verdict != want {
-		p.d.t.Fatalf("waiter %s at T%+v: %v, want %v", p.command.Waiter, p.d.now.Sub(T), got.Lease.Verdict, want)
+		p.d.t.Fatalf("waiter %s at T%+v: %v, want %v", p.command.Waiter, p.d.now.Sub(locktest.T), got.Lease.Verdict, want)
 	}
 	p.command.Poll.Ticket = got.Turn.Ticket
 	return got
@@ -142,7 +143,7 @@ func (p *poller) findsEnded() {
 // waiters in order.
 func (d *driver) queue(ttl time.Duration, gateways ...uint32) (waiters []*poller) {
 	d.t.Helper()
-	d.expect(lockcore.Granted, lockcore.Acquire, Me, ttl)
+	d.expect(lockcore.Granted, lockcore.Acquire, locktest.Me, ttl)
 	for i, gateway := range gateways {
 		waiters = append(waiters, d.poller(i, gateway))
 		waiters[i].expectPosition(i + 1)
@@ -163,9 +164,9 @@ func (d *driver) expectWaiting(key string, want int) {
 func testReservation(t *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 2, 1)
 	d.expectWaiting("key", 3)
-	released := d.decide(lockcore.Release, Me, 0)
+	released := d.decide(lockcore.Release, locktest.Me, 0)
 
-	reservation := d.expect(lockcore.LockHeld, lockcore.Acquire, Me, ttl)
+	reservation := d.expect(lockcore.LockHeld, lockcore.Acquire, locktest.Me, ttl)
 	if !reservation.Reserved() || !reservation.ExpiresAt.Equal(d.now) || reservation.FencingToken <= released.Ended.FencingToken {
 		t.Fatalf("after the release: %+v", reservation)
 	}
@@ -195,9 +196,9 @@ func testFreeLockInOrder(t *testing.T, d *driver) {
 
 func testReservationTakeover(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1)
-	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
 	d.at(time.Second)
-	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl) // not a takeover, because only a reservation expired
+	d.expect(lockcore.Granted, lockcore.Acquire, locktest.Other, ttl) // not a takeover, because only a reservation expired
 
 	d.at(6 * time.Second)
 	w = append(w, d.poller(1, 1), d.poller(2, 1))
@@ -213,7 +214,7 @@ func testReservationTakeover(_ *testing.T, d *driver) {
 
 func testDeadGateway(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 1, 1, 1, 2)
-	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
 	d.at(time.Second)
 	w[4].expectPosition(4) // this poll also reserves the lock for the second waiter
 	d.at(2 * time.Second)
@@ -238,7 +239,7 @@ func testLeave(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 1, 1, 1)
 	w[1].leave()
 	d.expectWaiting("key", 3) // this also shows that the real lease is still there
-	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
 	w[0].leave()
 	w[2].takesReserved(lockcore.Granted)
 	w[2].leave()
@@ -262,7 +263,7 @@ func testEndedWait(_ *testing.T, d *driver) {
 	for _, waiter := range w {
 		waiter.givesUp(0)
 	}
-	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
 	d.at(50 * time.Second)
 	w[1].command.Poll.Long = true
 	w[1].leave()
@@ -276,7 +277,7 @@ func testEndedWait(_ *testing.T, d *driver) {
 
 func testEndedReservation(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 1, 1)
-	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
 	w[0].givesUp(0)
 	w[1].takesReserved(lockcore.Granted)
 	w[1].release(0)
@@ -303,18 +304,18 @@ func testEndedWaitForSlots(_ *testing.T, d *driver) {
 func testFutureReservation(t *testing.T, d *driver) {
 	d.at(time.Hour)
 	d.queue(time.Minute, 1)
-	d.expect(lockcore.Released, lockcore.Release, Me, 0)
-	d.decideKey(d.project, "real", lockcore.Acquire, Me, ttl)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
+	d.decideKey(d.project, "real", lockcore.Acquire, locktest.Me, ttl)
 
 	d.at(0)
 	read := d.decide(lockcore.Read, uuid.Nil, 0)
 	if wentBack := read.At.Equal(d.now); read.Lease.Held() == wentBack { // the local store's clock never goes back
-		t.Fatalf("at T%+v, the lock is %+v", read.At.Sub(T), read.Lease)
+		t.Fatalf("at T%+v, the lock is %+v", read.At.Sub(locktest.T), read.Lease)
 	}
 	if !read.Lease.Held() {
 		d.poller(1, 1).expect(lockcore.Granted)
 	}
-	if got := d.decideKey(d.project, "real", lockcore.Acquire, Other, ttl).Lease; got.Verdict != lockcore.LockHeld {
+	if got := d.decideKey(d.project, "real", lockcore.Acquire, locktest.Other, ttl).Lease; got.Verdict != lockcore.LockHeld {
 		t.Fatalf("a real lease from the future was replaced by %+v", got)
 	}
 }
@@ -362,7 +363,7 @@ func testWaiters(t *testing.T, d *driver) {
 }
 
 func testFullLine(t *testing.T, d *driver) {
-	d.expect(lockcore.Granted, lockcore.Acquire, Me, time.Hour)
+	d.expect(lockcore.Granted, lockcore.Acquire, locktest.Me, time.Hour)
 	var w []*poller
 	for i := range 258 {
 		w = append(w, d.poller(i, 1))
@@ -417,10 +418,10 @@ func testReservationAtLimit(_ *testing.T, d *driver) {
 		waiter.command.MaxLeases = 1
 	}
 
-	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	d.expect(lockcore.Released, lockcore.Release, locktest.Me, 0)
 	w[0].takesReserved(lockcore.Granted) // the reservation doesn't count as a second lease
 	w[0].release(0)
-	d.decideKey(d.project, "other", lockcore.Acquire, Me, ttl)
+	d.decideKey(d.project, "other", lockcore.Acquire, locktest.Me, ttl)
 	w[1].expect(lockcore.LimitReached)
 	w[2].expect(lockcore.LimitReached)
 	d.expectHeld(false)
@@ -516,7 +517,7 @@ func testParallelSlots(t *testing.T, d *driver) {
 
 	var holders []*poller
 	for i, got := range decisions {
-		if Owns(got.Lease.Verdict) {
+		if locktest.Owns(got.Lease.Verdict) {
 			holders = append(holders, d.slotPoller(i, 1, count))
 			holders[len(holders)-1].command.Key = slots.Key("key", got.Turn.Slot)
 		}

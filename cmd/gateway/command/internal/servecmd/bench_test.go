@@ -21,8 +21,9 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/internal/testkit/storebench"
 )
 
 // BenchmarkHTTP compares the gateway on each store with a Fiber handler that responds immediately.
@@ -50,7 +51,7 @@ func BenchmarkHTTP(b *testing.B) {
 
 func benchGateway(b *testing.B, storeURL string) {
 	secret := bytes.Repeat([]byte("b"), auth.MinSecretBytes)
-	policy := clitest.WritePolicy(b, "default: {locks_per_minute: "+strconv.Itoa(storetest.BenchLimit)+"}\n")
+	policy := clitest.WritePolicy(b, "default: {locks_per_minute: "+strconv.Itoa(storebench.Limit)+"}\n")
 	settings, err := configs.Load(map[string]string{
 		"GATEWAY_ADDR": "127.0.0.1:0", "GATEWAY_ADMIN_ADDR": "127.0.0.1:0", "GATEWAY_STORE": storeURL,
 		"GATEWAY_JWT_SECRET": string(secret), "GATEWAY_POLICY_FILE": policy,
@@ -81,17 +82,17 @@ func benchGateway(b *testing.B, storeURL string) {
 
 // load has 64 clients repeatedly acquire the same 10,000 locks.
 func load(b *testing.B, addr, key string) {
-	client := &fasthttp.HostClient{Addr: addr, MaxConns: storetest.BenchCallers}
+	client := &fasthttp.HostClient{Addr: addr, MaxConns: storebench.Concurrency}
 	body := []byte(`{"ttl_seconds": 60}`)
 	var next atomic.Int64
-	storetest.Callers(b, func() error {
+	storebench.Callers(b, func() error {
 		request, response := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 		defer fasthttp.ReleaseRequest(request)
 		defer fasthttp.ReleaseResponse(response)
 		request.Header.SetMethod(fasthttp.MethodPost)
 		request.SetRequestURI("http://" + addr + "/locks/" + strconv.FormatInt(next.Add(1)%10_000, 10) + "/lease")
 		request.Header.Set("Authorization", "Bearer "+key)
-		request.Header.Set("X-Volcano-Lock-Token", storetest.Me.String())
+		request.Header.Set("X-Volcano-Lock-Token", locktest.Me.String())
 		request.SetBody(body)
 		if err := client.Do(request, response); err != nil {
 			return err

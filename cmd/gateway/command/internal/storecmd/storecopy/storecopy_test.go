@@ -16,9 +16,9 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/storecmd/storecopy"
 	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/testkit/bolttest"
+	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -55,7 +55,7 @@ func (s *testStore) Import(ctx context.Context, part backend.Snapshot) error {
 }
 
 func (s *testStore) do(op lockcore.Op, key string) {
-	command := lockcore.Command{Op: op, Key: key, Owner: storetest.Me, TTL: time.Hour, Holder: "cron-3"}
+	command := lockcore.Command{Op: op, Key: key, Owner: locktest.Me, TTL: time.Hour, Holder: "cron-3"}
 	if _, err := s.Decide(s.t.Context(), ratelimit.Charge{Project: project}, command); err != nil {
 		s.t.Fatal(err)
 	}
@@ -73,7 +73,7 @@ func TestCopy_CanBeRepeatedAfterAFailure(t *testing.T) {
 	from, to, want := newStore(t), newStore(t), backend.NewSnapshot()
 	for i := range 1500 { // enough that leases and fencing counters each take several imports
 		want.Fences[uuid.New()], want.Fences[project] = int64(i+1), 7
-		want.Leases[backend.LockID{Project: project, Key: strconv.Itoa(i)}] = storetest.Held(storetest.T)
+		want.Leases[backend.LockID{Project: project, Key: strconv.Itoa(i)}] = locktest.Held(locktest.T)
 	}
 	if err := from.Import(t.Context(), want); err != nil {
 		t.Fatal(err)
@@ -128,7 +128,7 @@ func TestCopy_ExplainsWhyItFailed(t *testing.T) {
 		from.do(lockcore.Release, "done")
 		c.prepare(from, to)
 		_, err := storecopy.Copy(t.Context(), from, to, io.Discard)
-		if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), storetest.Me.String()) {
+		if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), locktest.Me.String()) {
 			t.Errorf("%s: got error %v, want %q and no lock token", name, err, c.want)
 		}
 		if got := len(to.content().Leases); got != c.leases {
