@@ -7,8 +7,8 @@
 //
 // A custom store enforces caller_requests_per_day only if it saves ratelimit.Windows.Day. Implement [DayKeeper] to
 // declare that it does; otherwise the gateway warns about that limit. [LimitKeeper] does the same for limits with other
-// periods. A type that wraps a store must implement [Wrapper] so that the gateway can find the store's history and
-// metrics.
+// periods. A type that wraps a store must implement [Wrapper] so that the gateway can find the store's history, wait
+// queues and metrics.
 package store
 
 import (

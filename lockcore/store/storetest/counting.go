@@ -1,6 +1,8 @@
 package storetest
 
 import (
+	"reflect"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -37,6 +39,21 @@ func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 			run(t, newGateways(t, all))
 		})
 	}
+}
+
+// skipIfCustom ends the test because s lacks the feature under test. It skips the test for a custom store, which may
+// omit features, and fails it for a store in this module, which must have them all.
+func skipIfCustom(t *testing.T, s store.Store, reason string) {
+	t.Helper()
+	typ := reflect.TypeOf(s)
+	if typ.Kind() == reflect.Pointer {
+		typ = typ.Elem()
+	}
+
+	if strings.HasPrefix(typ.PkgPath(), reflect.TypeFor[store.Store]().PkgPath()+"/") {
+		t.Fatalf("%T: %s, but every built-in store must support this feature", s, reason)
+	}
+	t.Skip(reason)
 }
 
 // midnight is the start of the first UTC day after T.

@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// lineTests are the tests for a backend.Backend. They check that the Go and Lua versions agree.
+// lineTests are the tests for wait queues. They check that the Go and Lua versions agree.
 var lineTests = []test{
 	{"a release reserves the lock for the first waiter", testReservation},
 	{"a free lock is for the waiter in front", testFreeLockInOrder},
@@ -340,10 +340,7 @@ func testReturn(t *testing.T, d *driver) {
 }
 
 func testWaiters(t *testing.T, d *driver) {
-	reader, ok := store.As[backend.Backend](d.Store)
-	if !ok {
-		skipIfCustom(t, d.Store, "the store can't say who waits")
-	}
+	reader := d.builtIn()
 	w := d.queue(time.Minute, 1, 2, 1)
 	w[0].end(false) // still listed, because it's about to poll again
 	w[1].givesUp(0)
