@@ -41,7 +41,7 @@ func (n *Networks) UnmarshalText(text []byte) error {
 
 // parseNetwork parses a network or a single address. It rejects host bits, as in 10.0.0.1/8.
 func parseNetwork(text string) (netip.Prefix, error) {
-	if text == "unix" { // Unix socket peers have no address, so treat them as 0.0.0.0, as Fiber does
+	if strings.EqualFold(text, "unix") { // Unix socket peers have no address, so treat them as 0.0.0.0, as Fiber does
 		text = "0.0.0.0"
 	}
 	if address, err := netip.ParseAddr(text); err == nil && address.Zone() == "" {

@@ -2,6 +2,7 @@ package policy
 
 import (
 	"cmp"
+	"regexp"
 	"time"
 
 	"go.yaml.in/yaml/v4"
@@ -33,10 +34,14 @@ func (p *parser) ipLimit(n *yaml.Node) int64 {
 	return limit
 }
 
-// maxBody parses max_body. It rejects sizes like 10 and 10m, because other proxies disagree on what they mean.
-func (p *parser) maxBody(n *yaml.Node) int64 {
-	size, ok := humanize.ParseSize(n.Value)
-	if !ok || !isScalar(n, "!!str") {
+// bodySize matches the sizes that max_body allows. It excludes 10 and 10m, because other proxies disagree on what they mean.
+var bodySize = regexp.MustCompile(`(?i)^\+?(\d+ ?([KMG]i?)?B)$`)
+
+func (p *parser) maxBody(n *yaml.Node) (size int64) {
+	if parts := bodySize.FindStringSubmatch(n.Value); parts != nil {
+		size, _ = humanize.ParseSize(parts[1]) // 0 if it's too large
+	}
+	if size == 0 || !isScalar(n, "!!str") {
 		p.errorf(n.Line, "must be none, or a whole number above 0 with the unit B, KB, KiB, MB, MiB, GB or GiB, as in 10MiB, not %s", describe(n))
 	}
 	return size

@@ -162,6 +162,14 @@ func TestTimeout_ComesFromTheNearestPlainRoute(t *testing.T) {
 	}
 }
 
+func TestMaxBody_ReadsUnitsInAnyCase(t *testing.T) {
+	for text, want := range map[string]int64{"2mb": 2e6, "2 kB": 2000, "2KB": 2000, "2gib": 2 << 30, "+2MiB": 2 << 20, "010b": 10} {
+		if got := parse(t, "routes: {/: {max_body: "+text+"}}").Routes()[0].MaxBody.Value; got != want {
+			t.Errorf("max_body: %s is %d bytes, want %d", text, got, want)
+		}
+	}
+}
+
 func TestInheritedFields_Errors(t *testing.T) {
 	wants := map[string]string{"routes:\n  /: {cors: {origins: '*'}}\n  /a: {preflight: forward}": "3: because / has cors"}
 	for fields, want := range map[string]string{
@@ -169,7 +177,7 @@ func TestInheritedFields_Errors(t *testing.T) {
 		"ip_requests_per_minute: off": "must be none, or",
 		"ip_requests_per_second: 1":   "use ip_requests_per_minute",
 
-		"max_body: 10": "with the unit", "max_body: 10m": "with the unit", "max_body: 1.5MB": "with the unit", "max_body: 10Mb": "with the unit",
+		"max_body: 10": "with the unit", "max_body: 10m": "with the unit", "max_body: 1.5MB": "with the unit", "max_body: '1,5MB'": "with the unit",
 		"max_body: 0B": "above 0", "max_body: 99999999999GiB": "with the unit",
 
 		"timeout: none": "every request has a timeout", "timeout: 30": "with its unit", "timeout: 0": "with its unit", "timeout: [5m]": "with its unit",
