@@ -35,6 +35,7 @@ func TestSecretFile_HandlesCommentsQuotesAndWhitespace(t *testing.T) {
 		{"/* Managed by the deploy tool, do not edit */\n" + random, "", []string{random}},
 		{"JWT_SECRET=" + random, "looks like an assignment", []string{"JWT_SECRET=" + random}},
 		{binary, "", []string{binary}},
+		{"# binary\n\xff\xfe" + random, "", []string{"\xff\xfe" + random}},
 		{"\ufeff" + random + "\r\n", "line 1: the secret has", []string{"\ufeff" + random, random}},
 		{"# new\n'" + random + "' \n", "line 2: the secret has", []string{"'" + random + "' ", random}},
 		{random + " # since July", "also accepts keys signed with the clean secret", []string{random + " # since July", random}},
@@ -48,6 +49,7 @@ func TestSecretFile_HandlesCommentsQuotesAndWhitespace(t *testing.T) {
 }
 
 func TestSecretFile_ErrorsExplainTheCause(t *testing.T) {
+	wide := testkit.SavedForms(random + "\n")["UTF-16LE"]
 	for text, want := range map[string]string{
 		header:                               "only comments",
 		header + " (M\xfcller)":              "only comments",
@@ -55,7 +57,12 @@ func TestSecretFile_ErrorsExplainTheCause(t *testing.T) {
 		strings.Repeat("#", 40):              "only comments",
 		`"" ` + header:                       "line 1: the secret is empty",
 		"${SECRET}":                          "not expanded",
-		random + "\n" + testkit.SavedForms(random + "\n")["UTF-16 without BOM"]: "mixes UTF-8 and UTF-16",
+		random + "\n" + wide[2:]:             "mixes UTF-8 and UTF-16",
+		wide[2:]:                             "UTF-16 without a byte order mark",
+		"\xff\xfe\x00\x00" + strings.Repeat("a\x00\x00\x00", 40): "UTF-32",
+		"\xff\xfe" + random:          "the rest looks binary",
+		"\xfe\xff" + random + "\n":   "the rest looks binary",
+		random + "\x1a":              "Ctrl-Z",
 		strings.Repeat(random, 2000): "larger than 64 KiB",
 	} {
 		refuse(t, secretFile(t, text), want)

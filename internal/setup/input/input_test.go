@@ -12,7 +12,7 @@ import (
 func TestText_ReadsEveryTextEncoding(t *testing.T) {
 	const text = "# Müller 🔒\nname: a\n"
 	forms := testkit.SavedForms(text)
-	forms["joined with copy"] = "\ufeff# Müller 🔒\r\n\ufeffname: a\r\n\x1a"
+	forms["two joined files"] = "\ufeff# Müller 🔒\r\n\ufeffname: a\r\n"
 	forms["converted to CRLF twice"] = strings.ReplaceAll(text, "\n", "\r\r\n")
 	for name, saved := range forms {
 		if got := Text([]byte(saved)); string(got) != text {
@@ -22,7 +22,7 @@ func TestText_ReadsEveryTextEncoding(t *testing.T) {
 }
 
 func TestText_KeepsBinaryData(t *testing.T) {
-	for _, start := range []string{"\xff\xfe", "a\x00", "a\r"} {
+	for _, start := range []string{"a\x00", "a\r"} {
 		data := start + strings.Repeat("\x9c", 30)
 		if got := Text([]byte(data)); string(got) != data {
 			t.Errorf("Text(%q) = %q, want it unchanged", data, got)

@@ -82,7 +82,7 @@ title rows, names the columns:
 Any other column is an error, because it might mark a key as inactive. If any
 row is invalid, nothing is imported.
 
-The file can be UTF-8 or UTF-16, separated by commas, semicolons, tabs or |.
+Use UTF-8, or UTF-16 with a BOM, separated by commas, semicolons, tabs or |.
 NULL and \N count as empty. With tabs or |, quotes can be left unescaped, as in
 the output of mariadb --batch --raw. Such an export escapes nothing, so strip
 tabs and line breaks from customer-supplied text in your query. Otherwise a

@@ -12,6 +12,7 @@ const (
 	noFlaw Flaw = "" // the line is either a valid event or unrelated text
 
 	mixedWithGzip  Flaw = "gzip data and text are mixed on this line. Pass the files separately, or join them with zcat -f"
+	notUTF8        Flaw = "it isn't UTF-8 text. Save the whole file as UTF-8"
 	tooLong        Flaw = "it's longer than 1 MiB. Each event needs its own line"
 	severalEvents  Flaw = "it contains several events. Each needs its own line"
 	notJSON        Flaw = "it looks like an event but is truncated or isn't JSON. If the input is indented JSON, pass it through jq -c"
@@ -46,6 +47,8 @@ func flawOfText(line []byte) Flaw {
 		return severalEvents
 	case signs > 0, isCutOff:
 		return notJSON
+	case bytes.Contains(line, []byte("{\x00")): // UTF-32, or UTF-16 without a byte order mark
+		return notUTF8
 	}
 	return noFlaw
 }

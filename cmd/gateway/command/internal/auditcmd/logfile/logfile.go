@@ -52,11 +52,6 @@ func Read(file io.Reader, found func(*audit.Entry) error) (c Counts, err error) 
 		text = bufio.NewReader(unpacked)
 	}
 
-	// A hole would make the file look like UTF-32. Real UTF-32 starts with at most three NUL bytes.
-	if start, _ := text.Peek(4); string(start) == holeMarker[:4] {
-		c.skipHole(text)
-	}
-
 	lines := bufio.NewReaderSize(input.Decoded(text), MaxLine)
 	for number := int64(1); ; number++ {
 		c.skipHole(lines)
