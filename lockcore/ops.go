@@ -37,8 +37,8 @@ const (
 	Changed                      // force release, refused: the lease has ended or changed
 )
 
-// Verdicts lists every verdict. An array indexed by Verdict has len(Verdicts) elements.
-var Verdicts = [...]Verdict{NoResult, Granted, TakenOver, Extended, Released, Observed, LockHeld, OwnershipLost, LimitReached, Changed}
+// verdicts lists every verdict. An array indexed by Verdict has len(verdicts) elements.
+var verdicts = [...]Verdict{NoResult, Granted, TakenOver, Extended, Released, Observed, LockHeld, OwnershipLost, LimitReached, Changed}
 
 // These names also appear in Lua, in the audit log, in metrics and in API responses.
 var (
@@ -46,7 +46,7 @@ var (
 		NoOp: "none", Acquire: "acquire", Renew: "renew", Release: "release", Read: "read", ForceRelease: "force_release",
 		List: "list",
 	}
-	verdictNames = [len(Verdicts)]string{
+	verdictNames = [len(verdicts)]string{
 		NoResult: "nothing", Granted: "granted", TakenOver: "taken_over", Extended: "extended", Released: "released",
 		Observed: "observed", LockHeld: "lock_held", OwnershipLost: "lock_ownership_lost", LimitReached: "lease_limit_reached",
 		Changed: "lock_changed",
@@ -58,7 +58,7 @@ func (v Verdict) String() string { return verdictNames[v] }
 
 // ParseVerdict is the inverse of Verdict.String.
 func ParseVerdict(name string) (Verdict, error) {
-	for _, v := range Verdicts {
+	for _, v := range verdicts {
 		if v.String() == name {
 			return v, nil
 		}
