@@ -177,6 +177,8 @@ func TestManager_ReadsTheKeyFromAFile(t *testing.T) {
 	s.Succeeds("project list", "No projects")
 	s.Environ["LOCKS_KEY_FILE"] = clitest.WritePolicy(t, "sk-file\nsk-other\n")
 	s.Fails("project list", "not a key")
+	s.Environ["LOCKS_KEY_FILE"] = clitest.WritePolicy(t, "s\x00k\x00")
+	s.Fails("project list", "save the whole file as UTF-8")
 }
 
 func TestProjectCommands_SayThatTheyNeedARegistry(t *testing.T) {
