@@ -11,5 +11,5 @@ import (
 // tempFile asks Windows to delete the file with its last handle, because an open file can't be removed there.
 func tempFile(dir string) (*os.File, error) {
 	const flags = os.O_RDWR | os.O_CREATE | os.O_EXCL | windows.O_FILE_FLAG_DELETE_ON_CLOSE
-	return os.OpenFile(filepath.Join(dir, "gateway-"+rand.Text()), flags, 0o600) //nolint:gosec // the caller chooses the directory
+	return os.OpenFile(filepath.Join(dir, "gateway-"+rand.Text()), flags, 0o600)
 }
