@@ -62,6 +62,6 @@ func (g *Gateway) closeEmbedded() error {
 
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
-	g.embedded.Close(ctx)
+	g.requests.CloseHandlers(ctx)
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/asynclog"
-	"github.com/project-locks/gateway/proxy"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/stores"
 )
 
@@ -74,7 +74,7 @@ func TestWrappedKeys_WorkUntilRevokedAndAreNeverLogged(t *testing.T) {
 func serveStreams(t *testing.T, logs io.Writer) (*gateway.Gateway, *accessFixture) {
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
-		w.Header().Set("X-Got", r.Header.Get(proxy.HeaderKeyID))
+		w.Header().Set("X-Got", r.Header.Get(protocol.HeaderKeyID))
 		_ = http.NewResponseController(w).Flush() // the client notices an error
 		<-r.Context().Done()
 	}))

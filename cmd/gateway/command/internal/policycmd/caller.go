@@ -80,7 +80,7 @@ func (s *sender) atRoute(r *routing.Route, decider string) string {
 	if s.Denied && s.Kind != auth.Platform && r.Auth != policy.AuthDeny {
 		decider = s.deniedBy()
 	}
-	return verdict(middleware.PermitRoute(&middleware.Caller{Principal: s.Principal, Policy: s.policy}, &r.Effective), " because of "+decider)
+	return verdict(middleware.PermitRoute(s.Principal, s.policy, &r.Effective), " because of "+decider)
 }
 
 // deniedBy describes the policy or registry entry that denies the sender's project.
@@ -101,7 +101,7 @@ func (s *sender) atLocks() string {
 	if !s.Valid {
 		return "It gets 401."
 	}
-	return verdict(middleware.PermitLocks(middleware.Caller{Principal: s.Principal, Policy: s.policy}), "")
+	return verdict(middleware.PermitLocks(s.Principal, s.policy), "")
 }
 
 // verdict formats the result of a permission check as a sentence. The why argument is an optional phrase such as

@@ -1,0 +1,37 @@
+package middleware
+
+import (
+	"context"
+
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/middleware/internal/request"
+)
+
+// AdmittedFunc is called with the sender of each request that an app admits, unless the request is anonymous.
+type AdmittedFunc func(*fiber.Ctx, Caller)
+
+func (f AdmittedFunc) withRecord(c *fiber.Ctx, r *request.Record) {
+	if caller, ok := callerIn(r); ok {
+		f(c, caller)
+	}
+}
+
+// Handler returns middleware that serves the lock and registry endpoints and passes other requests to the next handler.
+func (p *RequestPath) Handler() fiber.Handler { return p.embedded.Handler() }
+
+// Protect serves the lock and registry endpoints in an app, and applies the policy to its later handlers.
+func (p *RequestPath) Protect(app *fiber.App, admitted AdmittedFunc) {
+	p.embedded.Protect(app, admitted.withRecord)
+}
+
+// GuardFor returns middleware that admits only callers that meet a requirement. If needs is nil, it admits any project
+// credential except an anon key.
+func (p *RequestPath) GuardFor(needs *policy.Requirement, admitted AdmittedFunc) fiber.Handler {
+	return p.embedded.GuardFor(needs, admitted.withRecord)
+}
+
+// CloseHandlers makes Protect and the guards refuse new requests, waits for running ones until ctx ends, and ends
+// their streams.
+func (p *RequestPath) CloseHandlers(ctx context.Context) { p.embedded.Close(ctx) }

@@ -1,0 +1,40 @@
+package admission
+
+import (
+	"slices"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/protocol"
+	"github.com/project-locks/gateway/internal/setup/inuse"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/middleware/internal/request"
+)
+
+// checkInUse refuses a request if the gateway lacks an audit history or registry that other gateways on its store use.
+// Renewals and releases pass, so that the mistake costs no holder its lock.
+func (a *Admission) checkInUse(r *request.Record) error {
+	missing := a.InUse.Missing()
+	if len(missing) == 0 || r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() {
+		return nil
+	}
+	return missingSettingProblem(missing[0])
+}
+
+// UnlessRegistryIsMissing returns err, the reason for refusing a lock request's caller. If the gateway lacks the
+// registry, it returns a 503 instead. The registry may know the key or the project, and a holder that gets 401 or 403
+// gives up its lock instead of retrying at another gateway.
+func (a *Admission) UnlessRegistryIsMissing(err error) error {
+	if slices.Contains(a.InUse.Missing(), inuse.Registry) {
+		return missingSettingProblem(inuse.Registry)
+	}
+	return err
+}
+
+func missingSettingProblem(part inuse.Part) *request.Problem {
+	return &request.Problem{
+		Status: fasthttp.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Outcome: "not_applied",
+		Text: "This gateway refused the request because it was started without " + part.Variable + ", which gateways on its store have used. " +
+			"Its operator must set that variable; see the gateway's log.",
+	}
+}

@@ -1,0 +1,51 @@
+package apicall
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
+	"github.com/project-locks/gateway/internal/transport/spool"
+	"github.com/project-locks/gateway/middleware/internal/request"
+)
+
+// ErrIncompleteBody refuses a request whose body ended early.
+var ErrIncompleteBody = request.Invalid("The request body was incomplete.")
+
+// BodyOwner returns the spool owner for the request's body. Anyone can get an anon key, so it counts as no credential.
+func BodyOwner(r *request.Record) spool.Owner {
+	if r.Caller.Kind == "" || r.Caller.Kind == auth.Anon {
+		return spool.Owner{}
+	}
+	return spool.Owner{IsAuthenticated: true, Project: r.Caller.Project}
+}
+
+const maxUploadRetrySeconds = 30
+
+// BufferProblem converts an error from a spool to the response, and returns any other error unchanged.
+//
+// Retry-After is the time that the upload has taken so far, because slow uploads that retry sooner refill the spool
+// before any can finish.
+func BufferProblem(err error, elapsed time.Duration) error {
+	var text string
+	var cause error
+	switch {
+	case errors.Is(err, spool.ErrNoSpace):
+		text = eventcode.NoDiskSpace
+	case errors.Is(err, spool.ErrTooManyFiles):
+		text = eventcode.TooManyFiles
+	case errors.Is(err, spool.ErrUnusable):
+		text = eventcode.NoTempFile
+		cause = fmt.Errorf("%w; %s", err, spool.Advice)
+	default:
+		return err
+	}
+
+	return &request.Problem{
+		Status: http.StatusServiceUnavailable, Code: eventcode.TooManyUploads, Outcome: "not_applied",
+		RetryAfter: min(max(1, int64(elapsed.Seconds())), maxUploadRetrySeconds), Text: text, Cause: cause,
+	}
+}

@@ -1,0 +1,47 @@
+package embedded
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/project-locks/gateway/internal/wait"
+)
+
+const closePollInterval = 10 * time.Millisecond // how often Close checks whether the host's requests have finished
+
+// hostRequests counts the guarded requests that have yet to be billed and audited, so that Close can wait for them.
+type hostRequests struct {
+	isClosed atomic.Bool
+	count    atomic.Int64
+}
+
+// add counts a request and returns true, unless the gateway is closed.
+func (h *hostRequests) add() bool {
+	h.count.Add(1) // first, so that Close can't miss a request that it hasn't stopped
+	if h.isClosed.Load() {
+		h.count.Add(-1)
+		return false
+	}
+	return true
+}
+
+// uncount tells Close that it needn't wait for the request. Only the first call has an effect.
+func (g *guardedRequest) uncount() {
+	if g.isCounted {
+		g.isCounted = false
+		g.first.shared.requests.count.Add(-1)
+	}
+}
+
+// Close makes the guards refuse new requests, waits for the running ones until ctx is done, and ends the open streams.
+// Call it before closing the store and the audit log.
+func (e Gateway) Close(ctx context.Context) {
+	requests := &e.shared.requests
+	requests.isClosed.Store(true)
+	for requests.count.Load() > 0 && ctx.Err() == nil {
+		wait.Sleep(ctx, closePollInterval)
+	}
+
+	e.endStreams()
+}

@@ -1,0 +1,141 @@
+package embedded
+
+import (
+	"cmp"
+	"log/slog"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
+	"github.com/project-locks/gateway/internal/transport/spool"
+	"github.com/project-locks/gateway/middleware/internal/lockapi"
+	"github.com/project-locks/gateway/middleware/internal/request"
+	"github.com/project-locks/gateway/middleware/internal/server"
+)
+
+// Gateway serves requests inside a program's own Fiber app, rather than one created by NewApp. That app is called the
+// host. Programs use Embedded through the gateway package.
+//
+// Embedded works on a copy of each request. As a result, the host's settings can't affect how the request is parsed,
+// and the host's handlers never see the pooled Record.
+type Gateway struct {
+	Observer server.Observer
+	Locks    lockapi.Locks
+
+	shared *hostState
+}
+
+// hostState is what all of a gateway's handlers and guards share.
+type hostState struct {
+	settings  configs.Settings
+	routes    atomic.Pointer[hostRoutes]
+	reloading sync.Mutex // held while routes is replaced
+	requests  hostRequests
+	streams   hostStreams
+	spool     *spool.Spool
+
+	inspected       oncePerApp   // see warnAboutGaps
+	rewriteWarnedIn atomic.Int64 // see warnAboutRewrite; in minutes since the Unix epoch
+}
+
+// New returns an Embedded whose routes take their defaults from settings.
+func New(observer server.Observer, locks lockapi.Locks, settings configs.Settings) Gateway {
+	shared := &hostState{settings: settings, spool: spool.New(os.TempDir(), spool.MaxFiles(clientconn.UpstreamLimit(false)))}
+	shared.streams.open = map[*hostStream]struct{}{}
+	return Gateway{Observer: observer, Locks: locks, shared: shared}
+}
+
+func (e Gateway) log() *slog.Logger { return cmp.Or(e.Observer.Logger, slog.Default()) }
+
+// Handler serves the lock endpoints under its mount path and passes other requests to the next handler. At the root, it
+// also keeps requests from getting around the guards that follow; see embedded_gaps.go.
+func (e Gateway) Handler() fiber.Handler { return e.newEndpoints().handle }
+
+// endpoints serves the gateway's own endpoints in the host.
+type endpoints struct {
+	Gateway
+
+	router    fasthttp.RequestHandler
+	proxies   hostProxies
+	wrapped   oncePerApp
+	warnGuard sync.Once
+}
+
+func (e Gateway) newEndpoints() *endpoints {
+	router := fiber.New(fiber.Config{CaseSensitive: true, StrictRouting: true, ErrorHandler: request.WriteError})
+	e.Locks.AddRoutes(router)
+	router.Handler() // builds the routing tree
+	return &endpoints{Gateway: e, router: e.Observer.RecoverPanic(server.AllowAnyMethod(router))}
+}
+
+func (e *endpoints) handle(host *fiber.Ctx) error {
+	if app := host.App(); isRoot(host.Route()) {
+		e.wrapped.do(app, func() { wrapAfter(app, kindHandler, requireGuards) })
+	}
+
+	if path := belowMount(host); e.Observer.IsOwn(path) {
+		return e.serve(host, path)
+	}
+	return host.Next()
+}
+
+// serve responds to a request for one of the endpoints. path is its path below the mount point.
+func (e *endpoints) serve(host *fiber.Ctx, path []byte) error {
+	// The guard can't skip the lock endpoints automatically, because it doesn't know where they are mounted.
+	if request.IsForLocks(path) && host.Locals(guardKey{e.Locks.Admission}) != nil {
+		e.warnGuard.Do(func() {
+			e.log().Warn("a guard runs before Handler, so your API's limits can refuse renewals " +
+				"and workers can lose their locks: add Handler before the guard, and before Protect")
+		})
+	}
+	markAnswered(host)
+
+	own, err := copyHead(host, path)
+	if err != nil {
+		return err
+	}
+	defer own.release()
+
+	c := &own.ctx
+	r := e.begin(host, c, &e.proxies)
+	if hasServer(host.Context()) {
+		r.HostStopping = host.Context().Done()
+	}
+	r.FramingErr = cmp.Or(r.FramingErr, inspectChunked(host.Request()))
+	shareBody(host, c) // must follow e.begin, which checks the framing headers that this call changes
+	e.router(c)
+
+	r.ReadHostResponseID(&host.Response().Header)
+	e.Observer.End(c, r, time.Now())
+	mountLocation(c, host, path)
+	copyResponse(c, host)
+	return nil
+}
+
+// begin creates the Record for c, a copy of the host's request.
+func (e Gateway) begin(host *fiber.Ctx, c *fasthttp.RequestCtx, proxies *hostProxies) *request.Record {
+	e.Observer.DropUntrusted(c)
+	viaProxy := proxies.resolveClient(host.App(), c, e.Locks.Trusted)
+	r := e.Observer.Begin(c)
+	if viaProxy {
+		r.IDs.IsFromProxy = true
+	}
+	return r
+}
+
+// oncePerApp is like a sync.Once for each app that a handler has been added to.
+type oncePerApp struct{ apps sync.Map }
+
+func (o *oncePerApp) do(app *fiber.App, f func()) {
+	once, ok := o.apps.Load(app)
+	if !ok {
+		once, _ = o.apps.LoadOrStore(app, new(sync.Once))
+	}
+	once.(*sync.Once).Do(f) //nolint:errcheck // the map has nothing else
+}

@@ -1,0 +1,279 @@
+package embedded
+
+import (
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/policy/routing"
+	"github.com/project-locks/gateway/middleware/internal/admission"
+	"github.com/project-locks/gateway/middleware/internal/apicall"
+	"github.com/project-locks/gateway/middleware/internal/request"
+)
+
+// GuardFor returns middleware that admits only requests with a credential, and only if their route admits them too.
+// Callers must also meet the given requirement, if it isn't nil. For each request that passes, it calls the admitted
+// callback and then the next handler. The Record is valid only during the callback.
+//
+// A request that goes through several guards must satisfy all of them, but is counted and audited only once.
+func (e Gateway) GuardFor(needs *policy.Requirement, admitted func(*fiber.Ctx, *request.Record)) fiber.Handler {
+	guard := &policy.Route{Auth: configs.ProxyAuthRequired}
+	if needs != nil {
+		guard = &policy.Route{Auth: policy.AuthRequirement, Requirement: needs}
+	}
+	return (&checkpoint{Gateway: e, guard: guard, admitted: admitted}).handleAsGuard
+}
+
+// checkpoint is a place in the host's chain of handlers at which requests are checked. The first one that a request
+// reaches admits and counts it. Later ones can only refuse it.
+type checkpoint struct {
+	Gateway
+
+	guard    *policy.Route // the auth that a guard adds to the route's; nil for Protect
+	admitted func(*fiber.Ctx, *request.Record)
+	proxies  hostProxies
+
+	warnSkipped sync.Once // ensures that the log says only once that Fiber skipped this guard
+}
+
+// handleAsGuard is a guard's handler. Without a request, it only identifies itself; see guardOf.
+func (p *checkpoint) handleAsGuard(host *fiber.Ctx) error {
+	if host == nil {
+		return &guardIdentityError{p}
+	}
+
+	p.warnAboutGaps(host.App())
+	return p.pass(host, (*fiber.Ctx).Next)
+}
+
+// pass calls next if the request may proceed.
+func (p *checkpoint) pass(host *fiber.Ctx, next fiber.Handler) error {
+	if g := p.running(host); g != nil {
+		if g.record.Code != "" { // already refused, but a middleware carried on
+			return nil
+		}
+		if err := p.admitAgain(host, g); err != nil {
+			return g.refuse(host, err)
+		}
+		return next(host)
+	}
+
+	g, err := p.beginGuarded(host)
+	if err != nil {
+		return err
+	}
+	defer g.end()
+
+	isAnswered, err := p.admit(host, g)
+	switch {
+	case err != nil:
+		return g.refuse(host, err)
+	case isAnswered:
+		copyResponse(g.request, host)
+		return nil
+	}
+	return g.run(host, next)
+}
+
+// reject refuses a request, whether or not it has been admitted.
+func (p *checkpoint) reject(host *fiber.Ctx, problem error) error {
+	if g := p.running(host); g != nil {
+		return g.refuse(host, problem)
+	}
+
+	g, err := p.beginGuarded(host)
+	if err != nil {
+		return err
+	}
+	defer g.end()
+	return g.refuse(host, problem)
+}
+
+// running returns the request if one of this gateway's checkpoints has admitted it and is waiting for the handlers.
+func (p *checkpoint) running(host *fiber.Ctx) *guardedRequest {
+	if g, ok := host.Locals(guardKey{p.Locks.Admission}).(*guardedRequest); ok && g.isRunning {
+		return g
+	}
+	return nil
+}
+
+// beginGuarded starts tracking a request at its first checkpoint. The caller must call end on the result.
+func (p *checkpoint) beginGuarded(host *fiber.Ctx) (*guardedRequest, error) {
+	own, err := copyHead(host, sentPath(host))
+	if err != nil {
+		return nil, err
+	}
+
+	g := &guardedRequest{first: p, own: own, request: &own.ctx, record: p.begin(host, &own.ctx, &p.proxies), host: host.Context()}
+	beginInHost(g.record)
+	host.Locals(guardKey{p.Locks.Admission}, g)
+	return g, nil
+}
+
+// guardKey is the Locals key for a guardedRequest. It is distinct for each gateway.
+type guardKey struct{ *admission.Admission }
+
+// guardedRequest tracks a host request that has reached a checkpoint.
+type guardedRequest struct {
+	first   *checkpoint // the first checkpoint that the request reached
+	own     *requestCopy
+	request *fasthttp.RequestCtx // the gateway's copy of the request, in own
+	record  *request.Record
+	host    *fasthttp.RequestCtx // the original request
+
+	routes  *hostRoutes
+	route   *routing.Route       // the route of the request as it was sent; nil if it has none
+	rules   admission.RouteRules // how the checkpoints that admitted the request changed that route
+	price   *apicall.Price       // the price at which the request was admitted; nil if it's free
+	checked routing.Request      // the host's latest reading of the request that is known to be no stricter
+	body    *checkedBody         // nil unless the gateway watches a streamed request body
+
+	isCounted  bool      // true while Embedded.Close has to wait for the request
+	isUnbilled bool      // true while the usage meter knows that the request's bill is pending
+	isTimedOut bool      // true if fasthttp abandoned the request
+	isRunning  bool      // true while the handlers after the first checkpoint are running
+	isAnswered bool      // true if they returned without an error, so the response is theirs
+	isAborted  bool      // true if the gateway refused the body while they were reading it
+	called     time.Time // when the next handler was called; zero if the first checkpoint ended the request
+	returned   time.Time // when the next handler returned
+}
+
+// run calls the handlers after the first checkpoint and records the status that the host is expected to send.
+func (g *guardedRequest) run(host *fiber.Ctx, next fiber.Handler) error {
+	g.isRunning = true
+	g.request.SetStatusCode(fiber.StatusInternalServerError) // reported if a handler panics
+	watchForReset(host.Response())
+	if meter := g.first.Locks.Usage; meter != nil && g.record.Caller.Project != uuid.Nil {
+		meter.BeginBill() // if the gateway closes before the handlers return, reports must say that usage is missing
+		g.isUnbilled = true
+	}
+	g.called = time.Now()
+	err := next(host)
+
+	if problem := g.body.refusal(); problem != nil && g.record.Code == "" {
+		g.isAborted = true
+		g.request.SetConnectionClose() // the rest of the body is unread
+		return g.refuse(host, problem)
+	}
+
+	status := statusOf(host, err)
+	g.request.SetStatusCode(status)
+	if g.record.Code != "" { // a later checkpoint refused the request
+		return err
+	}
+
+	g.isAnswered = err == nil
+	g.finishHeaders(host.Response(), status)
+	if g.record.Terms.IsPreflight && apicall.IsUnverified(g.record, g.route) {
+		g.stripPreflight(host.Response(), status)
+		return nil // the host's error handler would add a body
+	}
+	g.finishForBrowsers(host.Response(), status)
+	return err
+}
+
+func (g *guardedRequest) refuse(host *fiber.Ctx, err error) error {
+	route := g.routeForErrors()
+	apicall.Challenge(g.request, &route, err)
+	request.WriteProblem(g.request, request.ForwardingProblem(g.request, err))
+	request.KeepHostIDs(&g.request.Response.Header, &host.Response().Header)
+	copyResponse(g.request, host)
+	g.setCORSHeaders(host.Response(), route.CORS.Value, g.request.Response.StatusCode())
+	return nil
+}
+
+// end bills the request and arranges for it to be audited with the status that the host actually sends. The host's
+// error handler and earlier middleware can still change the status, so the audit has to wait. It runs in the Close
+// method of a user value, which fasthttp calls after sending the response.
+//
+// The audit runs immediately for a stream, which may never end. It also does if nothing will close the user values: after
+// a timeout, or if no fasthttp server delivered the request.
+func (g *guardedRequest) end() {
+	g.isRunning = false
+	g.returned = time.Now()
+
+	// Only now is it certain that no later checkpoint refuses the request.
+	wasHandled := !g.called.IsZero() && (g.record.Code == "" || g.isAborted)
+	if wasHandled {
+		g.record.SetTimes(0, max(1, g.returned.Sub(g.called)))
+		g.record.MarkSent()
+	}
+
+	if g.isUnbilled {
+		g.first.Locks.Usage.EndBill()
+	}
+	if hasTimedOut(g.host) {
+		g.recordTimeout()
+	}
+
+	willBeClosed := hasServer(g.host) && !g.isTimedOut
+	if willBeClosed && g.isAnswered && outlivesHandler(g.host) {
+		g.beginStream()
+		return
+	}
+
+	// Release the reserved quota now, unless the price depends on a response that the error handler has yet to write.
+	if !g.awaitsErrorHandler() {
+		g.charge()
+	}
+	if !willBeClosed {
+		g.report()
+		return
+	}
+	g.closeAfterResponse(afterResponse{g})
+}
+
+func (g *guardedRequest) awaitsErrorHandler() bool { return !g.isAnswered && g.isPriced() }
+
+func (g *guardedRequest) report() {
+	if g.awaitsErrorHandler() {
+		g.charge()
+	}
+	g.audit()
+	g.release()
+}
+
+func (g *guardedRequest) audit() {
+	if !g.isTimedOut { // otherwise the response was never sent, and middleware may still be changing it
+		g.record.ReadHostResponseID(&g.host.Response.Header)
+	}
+	g.first.Observer.End(g.request, g.record, g.returned)
+}
+
+// release closes the Record. Neither it nor the copy of the request may be used afterward.
+func (g *guardedRequest) release() {
+	g.own.release()
+	g.uncount()
+}
+
+// afterResponse is a user value that guardedRequest.end stores in the host's request. After sending the response,
+// fasthttp calls the value's Close method, which audits the request.
+type afterResponse struct{ *guardedRequest }
+
+// Close implements io.Closer.
+func (a afterResponse) Close() error {
+	if hasTimedOut(a.host) {
+		a.recordTimeout()
+	} else {
+		a.request.SetStatusCode(a.host.Response.StatusCode())
+	}
+	a.report()
+	return nil
+}
+
+// statusOf returns the status that the host will send, assuming that it uses Fiber's default error handler.
+func statusOf(host *fiber.Ctx, err error) int {
+	if err == nil {
+		return host.Response().StatusCode()
+	}
+	if withStatus, ok := errors.AsType[*fiber.Error](err); ok {
+		return withStatus.Code
+	}
+	return fiber.StatusInternalServerError
+}

@@ -1,0 +1,23 @@
+package requesttest
+
+import (
+	"bytes"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/auth"
+)
+
+var Secret = bytes.Repeat([]byte("s"), 32) // signs the keys
+
+const LockTokenText = "6ba7b810-9dad-41d1-80b4-00c04fd430c8"
+
+func Mint(t *testing.T, secret []byte, grant auth.Grant) string {
+	t.Helper()
+	grant.IssuedAt = time.Now()
+	key, err := auth.Mint(secret, grant)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return key
+}
