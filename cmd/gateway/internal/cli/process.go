@@ -3,17 +3,16 @@ package cli
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"log/slog"
 	"os"
 	"os/signal"
-	"slices"
 	"syscall"
 	"time"
 
 	"github.com/caarlos0/env/v10"
 	"github.com/coreos/go-systemd/v22/journal"
+	"github.com/spf13/cobra"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/records/logqueue"
@@ -22,6 +21,8 @@ import (
 // RunProcess runs the process's command line and returns the exit code. It doesn't exit, because os.Exit skips deferred
 // calls.
 func (p Program) RunProcess(hooks Hooks) int {
+	cobra.MousetrapHelpText = "" // otherwise cobra refuses to run from a Windows shortcut
+
 	signals := []os.Signal{syscall.SIGTERM}
 	if !signal.Ignored(os.Interrupt) { // shell scripts start background jobs with SIGINT ignored; respect that
 		signals = append(signals, os.Interrupt)
@@ -43,15 +44,12 @@ func (p Program) RunProcess(hooks Hooks) int {
 // Execute runs a command line, prints any error, and returns the exit code.
 func (p Program) Execute(ctx context.Context, e Env, args []string) int {
 	e.Stderr = e.masked(e.Stderr)
-	if len(args) > 0 && !slices.Contains(p.MustNotBlock, args[0]) {
-		e.UnqueueStderr()
-	}
 
 	err := p.Run(ctx, e, args)
 	if code, ok := errors.AsType[ExitCode](err); ok {
 		return int(code)
 	}
-	if err == nil || errors.Is(err, flag.ErrHelp) {
+	if err == nil {
 		return 0
 	}
 	fmt.Fprintf(e.stderrAt(slog.LevelError), "gateway: %v\n", err)

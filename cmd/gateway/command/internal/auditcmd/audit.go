@@ -18,9 +18,8 @@ import (
 )
 
 // searchAudit implements "gateway audit". It searches the audit history through an admin listener and prints the events, oldest first.
-func searchAudit(ctx context.Context, env cli.Env, args []string) (err error) {
-	f, err := parseAudit(env, args)
-	if err != nil {
+func searchAudit(ctx context.Context, env cli.Env, f auditFlags, args []string) (err error) {
+	if err := f.finish(args); err != nil {
 		return err
 	}
 	if len(f.files) > 0 {

@@ -7,17 +7,21 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 )
 
-// Commands describes the commands, in the order of the man page.
+// Commands describes the commands, in the order of the manual.
 var Commands = []cli.Command{
 	{
-		Name: "traffic", Args: "[FILE...]", Run: showTraffic, Values: trafficValues(),
+		Name: "traffic", Args: "[FILE...]", Values: trafficValues(),
+		Takes:     cli.Trimmed(cli.AnyMore),
+		Action:    cli.WithFlags((*trafficFlags).declare, showTraffic),
 		Summary:   "show which endpoint, instance or customer is busy, slow or failing, or who would hit a limit",
 		Example:   "gateway traffic --since 1h --sort p95",
 		Details:   trafficDetails,
 		Variables: adminclient.Variables,
 	},
 	{
-		Name: "audit", Args: "[REQUEST_ID [FILE...]]", Run: searchAudit,
+		Name: "audit", Args: "[REQUEST_ID [FILE...]]",
+		Takes:     cli.Trimmed(cli.AnyMore),
+		Action:    auditAction(),
 		Summary:   "show what happened to a request, a lock or a project on any gateway",
 		Example:   "gateway audit --project billing --status 429 --since 2h",
 		Details:   auditDetails,

@@ -1,9 +1,10 @@
 package auditcmd
 
 import (
-	"flag"
 	"net/url"
 	"strings"
+
+	"github.com/spf13/pflag"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 )
@@ -31,7 +32,7 @@ var filterUsage = map[string]string{
 }
 
 // addFilterFlags defines a flag for each of the named filters that appears in filterUsage.
-func addFilterFlags(flags *flag.FlagSet, filters url.Values, names []string) {
+func addFilterFlags(flags *pflag.FlagSet, filters url.Values, names []string) {
 	for _, name := range names {
 		if usage, isFlag := filterUsage[name]; isFlag {
 			cli.QueryFlag(flags, filters, strings.ReplaceAll(name, "_", "-"), usage)

@@ -17,9 +17,8 @@ import (
 )
 
 // showTraffic implements "gateway traffic". It aggregates forwarded requests from the audit history or from log files.
-func showTraffic(ctx context.Context, env cli.Env, args []string) error {
-	f, err := parseTraffic(env, args)
-	if err != nil {
+func showTraffic(ctx context.Context, env cli.Env, f trafficFlags, args []string) error {
+	if err := f.finish(args); err != nil {
 		return err
 	}
 

@@ -8,17 +8,19 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/serverenv"
 )
 
-// Commands describes the commands, in the order of the man page.
+// Commands describes the commands, in the order of the manual.
 var Commands = []cli.Command{
 	{
-		Name: "check", Run: checkSetup,
+		Name:      "check",
+		Action:    cli.WithFlags((*checkFlags).declare, checkSetup),
 		Summary:   "check the settings and the connections to the store, the registry and the upstream",
 		Example:   "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway check --strict",
 		Details:   checkDetails,
 		Variables: serverenv.Variables,
 	},
 	{
-		Name: "health", Run: checkHealth,
+		Name:      "health",
+		Action:    cli.NoFlags(checkHealth),
 		Summary:   "check that this gateway is ready to forward requests; for container probes",
 		Example:   "GATEWAY_ADMIN_ADDR=:9090 gateway health",
 		Variables: []cli.Variable{{Name: "GATEWAY_ADMIN_ADDR", Meaning: "admin listener of this gateway, as HOST:PORT"}},
@@ -31,10 +33,11 @@ tables. It skips a local store that is in use and never contacts a certificate
 authority.
 `
 
-// StatusCommands is separate from [Commands] because the man page lists it with the other monitoring commands.
+// StatusCommands is separate from [Commands] because the manual lists it with the other monitoring commands.
 var StatusCommands = []cli.Command{
 	{
-		Name: "status", Run: showStatus,
+		Name:      "status",
+		Action:    cli.WithFlags((*statusFlags).declare, showStatus),
 		Summary:   "show what needs attention on any gateway; fails if it's urgent",
 		Example:   "gateway status --quiet --admin 10.0.0.1:9090 --admin 10.0.0.2:9090",
 		Details:   statusDetails,

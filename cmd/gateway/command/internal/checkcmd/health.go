@@ -25,11 +25,7 @@ var readinessRoute = adminclient.Route{Path: "readyz/forwarding", Timeout: 4 * t
 //
 // It doesn't load the settings. Loading would fail if the secret or policy file became unreadable, even though the
 // running gateway keeps working in that case.
-func checkHealth(ctx context.Context, env cli.Env, args []string) error {
-	if err := cli.Parse(env.Flags("health"), args); err != nil {
-		return err
-	}
-
+func checkHealth(ctx context.Context, env cli.Env, _ []string) error {
 	// An address without a host, such as :9090, connects to the local machine.
 	address := cmp.Or(input.Clean(env.Environ["GATEWAY_ADMIN_ADDR"]), adminclient.DefaultAddress)
 	if _, _, err := net.SplitHostPort(address); err != nil || strings.ContainsAny(address, "/@") { // don't echo the value: it may contain a password

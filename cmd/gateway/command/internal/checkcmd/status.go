@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/internal/adminclient"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/adminapi"
@@ -22,43 +24,44 @@ var (
 	failuresRoute = adminclient.Route{Path: "failures", Timeout: 5 * time.Second}
 )
 
-// showStatus implements "gateway status". It exits with status 1 if no gateway responds or any notice is critical.
-func showStatus(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("status")
-	var addresses []string
-	flags.Func("admin", "`URL` of a gateway's admin listener; repeat it to add fallbacks (default: GATEWAY_ADMIN_ADDR, or http://127.0.0.1:9090)",
-		func(address string) error {
-			addresses = append(addresses, address)
-			return nil
-		})
-	passwordFile := flags.String("password-file", "", adminclient.PasswordFileUsage)
-	quiet := flags.Bool("quiet", false, "print output only on failure; useful with cron")
-	asJSON := flags.Bool("json", false, "print a JSON array, like /notices on the admin listener")
-	if err := cli.Parse(flags, args); err != nil {
-		return err
-	}
+// statusFlags holds the flags of "gateway status".
+type statusFlags struct {
+	addresses    []string
+	passwordFile string
+	quiet        bool
+	asJSON       bool
+}
 
-	response, err := fetchNotices(ctx, env, addresses, *passwordFile)
+func (f *statusFlags) declare(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&f.addresses, "admin", nil, "`URL` of a gateway's admin listener; repeat it to add fallbacks (default: GATEWAY_ADMIN_ADDR, or http://127.0.0.1:9090)")
+	flags.StringVar(&f.passwordFile, "password-file", "", adminclient.PasswordFileUsage)
+	flags.BoolVar(&f.quiet, "quiet", false, "print output only on failure; useful with cron")
+	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array, like /notices on the admin listener")
+}
+
+// showStatus implements "gateway status". It exits with status 1 if no gateway responds or any notice is critical.
+func showStatus(ctx context.Context, env cli.Env, f statusFlags, _ []string) error {
+	response, err := fetchNotices(ctx, env, f.addresses, f.passwordFile)
 	if err != nil {
 		return err
 	}
 	notices := response.notices
 
 	fails := slices.ContainsFunc(notices, func(n health.Notice) bool { return n.Severity == health.Critical })
-	if *quiet && !fails {
+	if f.quiet && !fails {
 		return nil
 	}
 
 	for _, failure := range response.failures {
 		fmt.Fprintln(env.Stderr, "warning:", failure)
 	}
-	if *asJSON {
+	if f.asJSON {
 		err = json.NewEncoder(env.Stdout).Encode(notices)
 	} else {
 		err = printNotices(env.Wrapped(env.Stdout), notices)
 	}
 
-	if err == nil && !*quiet && !*asJSON {
+	if err == nil && !f.quiet && !f.asJSON {
 		err = printSummary(ctx, env, response)
 	}
 

@@ -51,7 +51,7 @@ func TestStatus_FailsOnlyForCriticalNoticesOrWithoutAGateway(t *testing.T) {
 		{"--quiet" + down + down, true, "no gateway responded"},
 	} {
 		var out strings.Builder
-		err := showStatus(t.Context(), cli.Env{Stdout: &out, Stderr: &out}, strings.Fields(c.args))
+		err := app.Run(t.Context(), cli.Env{Stdout: &out, Stderr: &out}, strings.Fields("status "+c.args))
 		if _, isCode := errors.AsType[cli.ExitCode](err); err != nil && !isCode {
 			out.WriteString(err.Error())
 		}
@@ -85,7 +85,7 @@ func TestStatus_MentionsFailedRequestsUnlessJSONOrQuiet(t *testing.T) {
 		t.Cleanup(server.Close)
 
 		var out strings.Builder
-		err := showStatus(t.Context(), cli.Env{Stdout: &out, Stderr: &out}, strings.Fields(c.flags+" --admin "+server.URL))
+		err := app.Run(t.Context(), cli.Env{Stdout: &out, Stderr: &out}, strings.Fields("status "+c.flags+" --admin "+server.URL))
 		if err != nil || out.String() != c.want || reads.Load() != c.reads {
 			t.Errorf("status %s with %s: got %q, the error %v and %d reads; want %q and %d", c.flags, c.failures, &out, err, reads.Load(), c.want, c.reads)
 		}

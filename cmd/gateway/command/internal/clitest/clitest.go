@@ -18,7 +18,6 @@ import (
 // Printed runs a command and returns its stdout and stderr, with single spaces between words.
 func Printed(t *testing.T, app cli.Program, environ map[string]string, stdin string, args ...string) string {
 	t.Helper()
-	refuseRun(t, args)
 	var out testkit.Log
 	if err := app.Run(t.Context(), cli.Env{Environ: environ, Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &out}, args); err != nil {
 		t.Fatalf("%v: %v\n%s", args, err, &out)
@@ -29,7 +28,6 @@ func Printed(t *testing.T, app cli.Program, environ map[string]string, stdin str
 // WantFailure runs a command and checks that it exits with 1 and that stderr contains want.
 func WantFailure(ctx context.Context, t *testing.T, app cli.Program, env cli.Env, want string, args ...string) {
 	t.Helper()
-	refuseRun(t, args)
 	var stderr strings.Builder
 	env.Stderr = &stderr
 	if code := app.Execute(ctx, env, args); code != 1 || !strings.Contains(stderr.String(), want) {

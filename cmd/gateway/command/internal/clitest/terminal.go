@@ -70,10 +70,9 @@ func (s Terminal) WithKeyFile(lines ...string) Terminal {
 	return s
 }
 
-// Run runs a command. It refuses "gateway run", which only works in the built binary.
+// Run runs a command.
 func (s Terminal) Run(args ...string) Outcome {
 	s.T.Helper()
-	refuseRun(s.T, args)
 
 	var stdout bytes.Buffer
 	var stderr testkit.Log // a command may point the default logger at it, which running gateways use too
@@ -137,7 +136,6 @@ func (s Terminal) Word(line string, want ...string) string {
 // Screen runs a command line and returns what a terminal of this width shows. A width of 0 stands for a pipe.
 func (s Terminal) Screen(width int, line string) string {
 	s.T.Helper()
-	refuseRun(s.T, strings.Fields(line))
 
 	var screen testkit.Log
 	out := table.SizedWriter{Writer: &screen, Width: width}

@@ -11,7 +11,8 @@ import (
 // Commands describes the command.
 var Commands = []cli.Command{
 	{
-		Name: "dev", Run: dev,
+		Name:      "dev",
+		Action:    cli.WithFlags((*devFlags).declare, dev),
 		Summary:   "start a gateway with a local store and print commands to try",
 		Example:   "GATEWAY_UPSTREAM=http://127.0.0.1:3000 gateway dev",
 		Details:   devDetails,

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/auditcmd"
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/servecmd"
@@ -28,20 +30,23 @@ import (
 	"github.com/project-locks/gateway/internal/text/shell"
 )
 
+// devFlags holds the flags of "gateway dev".
+type devFlags struct {
+	data string
+}
+
+func (f *devFlags) declare(flags *pflag.FlagSet) {
+	flags.StringVar(&f.data, "data", "gateway-data", "directory for the store, the registry and the secret; created if missing")
+}
+
 // dev implements "gateway dev". It runs a gateway whose store, registry and secret live in the data directory, and
 // prints commands to try.
-func dev(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("dev")
-	data := flags.String("data", "gateway-data", "directory for the store, the registry and the secret; created if missing")
-	if err := cli.Parse(flags, args); err != nil {
+func dev(ctx context.Context, env cli.Env, f devFlags, _ []string) error {
+	if err := ensureSecret(f.data); err != nil {
 		return err
 	}
 
-	if err := ensureSecret(*data); err != nil {
-		return err
-	}
-
-	environ := devdata.WithDefaults(env.Environ, *data)
+	environ := devdata.WithDefaults(env.Environ, f.data)
 	devdata.SetDefault(environ, "GATEWAY_LOG_LEVEL", "warn")
 	devdata.SetDefault(environ, "GATEWAY_LOG_FORMAT", "text")
 	settings, err := serverenv.Settings(env, environ)
@@ -65,7 +70,7 @@ func dev(ctx context.Context, env cli.Env, args []string) error {
 	// printQuickStart still writes directly to stdout.
 	logging := env
 	logging.Stdout = auditcmd.NewRequestLog(env, env.Stdout)
-	return servecmd.Run(ctx, logging, settings, func(g servecmd.Server) { printQuickStart(env, g, *data) })
+	return servecmd.Run(ctx, logging, settings, func(g servecmd.Server) { printQuickStart(env, g, f.data) })
 }
 
 // sharesDataDir reports whether GATEWAY_STORE is set and this gateway's default registry file is in use by another

@@ -11,43 +11,53 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/serverenv"
 )
 
-// Commands describes the commands, in the order of the man page.
+// Commands describes the commands, in the order of the manual.
 var Commands = []cli.Command{
 	{
-		Name: "key issue", Args: "PROJECT", Run: manager.Command(keyIssue), Suggest: manager.SuggestProjects,
+		Name: "key issue", Args: "PROJECT", Suggest: manager.SuggestProjects,
+		Takes:     cli.Trimmed(0, manager.ProjectArgument),
+		Action:    manager.Command(cli.WithFlags((*issueFlags).declare, keyIssue)),
 		Summary:   "issue a key for a registered project and print it once",
 		Example:   "KEY=$(gateway key issue acme --permissions orders --expires 1y --label ci)",
 		Details:   keyNeedsRegistry,
 		Variables: manager.Variables,
 	},
 	{
-		Name: "key revoke", Args: "PROJECT KEY_ID", Run: manager.Command(keyRevoke), Suggest: manager.SuggestProjects,
+		Name: "key revoke", Args: "PROJECT KEY_ID", Suggest: manager.SuggestProjects,
+		Takes:     cli.Trimmed(0, manager.ProjectArgument, "key id"),
+		Action:    manager.Command(cli.WithFlags((*revokeFlags).declare, keyRevoke)),
 		Summary:   "revoke a registered project's key",
 		Example:   "gateway key revoke acme key_0123456789abcdef --in 24h",
 		Details:   keyNeedsRegistry,
 		Variables: manager.Variables,
 	},
 	{
-		Name: "key import", Args: "FILE", Run: manager.Command(keyImport),
+		Name: "key import", Args: "FILE",
+		Takes:     cli.One("CSV file path (or - for stdin)"),
+		Action:    manager.Command(cli.WithFlags((*importFlags).declare, keyImport)),
 		Summary:   "adopt your customers' existing keys from a CSV file",
 		Example:   "gateway key import --dry-run keys.csv",
 		Details:   keyNeedsRegistry + keyImportDetails,
 		Variables: manager.Variables,
 	},
 	{
-		Name: "key create", Run: keyCreate,
+		Name:      "key create",
+		Action:    cli.WithFlags((*keyFlags).declare, keyCreate),
 		Summary:   "print a new credential signed with the secret",
 		Example:   "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway key create --project " + cli.ExampleProject + " --permissions locks.manage",
 		Variables: slices.Concat(serverenv.SecretVariables, serverenv.ClaimVariables, []cli.Variable{serverenv.NamesVariable, serverenv.RegistryVariable}),
 	},
 	{
-		Name: "key inspect", Run: keyInspect,
+		Name:      "key inspect",
+		Takes:     cli.Arguments{Mismatch: "unexpected argument: pass the credential on stdin"}, // stderr can't mask an adopted key
+		Action:    cli.WithFlags((*inspectFlags).declare, keyInspect),
 		Summary:   "read a credential from stdin and show what it allows",
 		Example:   `echo "$LOCKS_KEY" | gateway key inspect --data gateway-data`,
 		Variables: slices.Concat(serverenv.SecretVariables, serverenv.KeySetVariables, serverenv.ClaimVariables, []cli.Variable{serverenv.PolicyVariable, serverenv.RegistryVariable}),
 	},
 	{
-		Name: "key list", Run: keyList,
+		Name:      "key list",
+		Action:    cli.WithFlags((*listFlags).declare, keyList),
 		Summary:   "list the keys that gateways have seen and when each was last used",
 		Example:   "gateway key list --project billing --unused 30d",
 		Details:   keyListDetails,

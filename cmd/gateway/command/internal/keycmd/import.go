@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/keycmd/keyimport"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
@@ -19,16 +21,18 @@ import (
 // warnings from the registry.
 const maxImportMessages = 100
 
-// keyImport implements "gateway key import". It prints a summary to stdout, and notes and line errors to stderr.
-func keyImport(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("key import")
-	dryRun := flags.Bool("dry-run", false, "check the file and print what would change, without applying it")
-	path, err := cli.ParseArgument(flags, args, "CSV file path (or - for stdin)")
-	if err != nil {
-		return err
-	}
+// importFlags holds the flags of "gateway key import".
+type importFlags struct {
+	dryRun bool
+}
 
-	plan, err := planImport(ctx, env, path)
+func (f *importFlags) declare(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.dryRun, "dry-run", false, "check the file and print what would change, without applying it")
+}
+
+// keyImport implements "gateway key import". It prints a summary to stdout, and notes and line errors to stderr.
+func keyImport(ctx context.Context, env cli.Env, f importFlags, args []string) error {
+	plan, err := planImport(ctx, env, args[0])
 	if mistakes, ok := errors.AsType[keyimport.Mistakes](err); ok {
 		printMistakes(env, mistakes)
 	}
@@ -44,7 +48,7 @@ func keyImport(ctx context.Context, env cli.Env, args []string) error {
 		fmt.Fprintln(env.Stderr, " ", spelling.Printable(line))
 	}
 
-	if *dryRun {
+	if f.dryRun {
 		_, err = fmt.Fprintln(env.Stdout, "This was a dry run, so nothing was changed.")
 		return err
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/keyinspect"
 	"github.com/project-locks/gateway/cmd/gateway/internal/projectlookup"
@@ -11,22 +13,19 @@ import (
 	"github.com/project-locks/gateway/internal/credential/reason"
 )
 
+// inspectFlags holds the flags of "gateway key inspect".
+type inspectFlags struct {
+	data string
+}
+
+func (f *inspectFlags) declare(flags *pflag.FlagSet) {
+	flags.StringVar(&f.data, "data", "", "verify with the secret and the registry that gateway dev created in this directory")
+}
+
 // keyInspect implements "gateway key inspect". It reads a credential from stdin and prints what it allows as JSON. It
 // exits with status 1 if the credential is invalid.
-func keyInspect(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("key inspect")
-	data := flags.String("data", "", "verify with the secret and the registry that gateway dev created in this directory")
-	if err := cli.ParseFlags(flags, args); err != nil {
-		return cli.Misuse(flags, err)
-	}
-
-	// Don't echo a stray argument, because it's probably the credential. The usual masking of stderr isn't enough:
-	// adopted keys have no fixed format, so it can't recognize them.
-	if flags.NArg() > 0 {
-		return cli.Misusef(flags, "unexpected argument: pass the credential on stdin")
-	}
-
-	settings, err := serverenv.KeySettings(env, *data)
+func keyInspect(ctx context.Context, env cli.Env, f inspectFlags, _ []string) error {
+	settings, err := serverenv.KeySettings(env, f.data)
 	if err != nil {
 		return serverenv.WithJWKSAdvice(err)
 	}

@@ -114,7 +114,7 @@ func TestKeyCreate_DescribesTheNewKey(t *testing.T) {
 		"--project shop --expires 0001-01-01 --id not-unlimited": "use a lifetime like",
 	} {
 		var stdout, stderr testkit.Log
-		err := keyCreate(t.Context(), cli.Env{Environ: environ, Stdout: &stdout, Stderr: &stderr}, strings.Fields(args))
+		err := app.Run(t.Context(), cli.Env{Environ: environ, Stdout: &stdout, Stderr: &stderr}, strings.Fields("key create "+args))
 		clitest.WantTexts(t, fmt.Sprint(args, ": ", err, &stderr), want)
 
 		if printedOnlyTheKey := len(strings.Fields(stdout.String())) == 1; printedOnlyTheKey != (err == nil) {

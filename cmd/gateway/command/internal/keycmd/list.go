@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/internal/adminclient"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
@@ -17,27 +19,32 @@ import (
 
 var keysRoute = adminclient.Route{Path: "keys", Timeout: 30 * time.Second}
 
-// keyList implements "gateway key list". It prints the keys to stdout and notes about missing data to stderr.
-func keyList(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("key list")
-	query := url.Values{}
-	admin := adminclient.AddFlags(flags)
-	cli.QueryFlag(flags, query, "project", "only keys in the project with this UUID or `name`")
-	cli.QueryFlag(flags, query, "unused", "only keys that haven't been used for this `duration`, for example 30d")
-	cli.QueryFlag(flags, query, "expiring", "only keys that expire within this `duration`, for example 30d, soonest first")
-	asJSON := flags.Bool("json", false, "print a JSON array, like /keys on the admin listener")
-	if err := cli.Parse(flags, args); err != nil {
-		return err
-	}
+// listFlags holds the flags of "gateway key list".
+type listFlags struct {
+	query  url.Values
+	admin  *adminclient.Flags
+	asJSON bool
+}
 
+func (f *listFlags) declare(flags *pflag.FlagSet) {
+	f.query = url.Values{}
+	f.admin = adminclient.AddFlags(flags)
+	cli.QueryFlag(flags, f.query, "project", "only keys in the project with this UUID or `name`")
+	cli.QueryFlag(flags, f.query, "unused", "only keys that haven't been used for this `duration`, for example 30d")
+	cli.QueryFlag(flags, f.query, "expiring", "only keys that expire within this `duration`, for example 30d, soonest first")
+	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array, like /keys on the admin listener")
+}
+
+// keyList implements "gateway key list". It prints the keys to stdout and notes about missing data to stderr.
+func keyList(ctx context.Context, env cli.Env, f listFlags, _ []string) error {
 	var rows []keys.Row
-	header, err := adminclient.Fetch(ctx, env, admin, keysRoute, query, &rows)
+	header, err := adminclient.Fetch(ctx, env, f.admin, keysRoute, f.query, &rows)
 	if err != nil {
 		return err
 	}
 
 	switch {
-	case *asJSON:
+	case f.asJSON:
 		err = json.NewEncoder(env.Stdout).Encode(rows)
 	case len(rows) == 0:
 		_, err = fmt.Fprintln(env.Stdout, "No keys found.")

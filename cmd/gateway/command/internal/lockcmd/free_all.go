@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/google/uuid"
+	"github.com/spf13/pflag"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/directstore"
@@ -17,15 +18,18 @@ import (
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
-// locksFreeAll implements "gateway locks free-all". It frees a project's locks directly in the store, bypassing the gateway.
-func locksFreeAll(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("locks free-all")
-	id := flags.String("project", "", "project `UUID` or name; required")
-	if err := cli.Parse(flags, args); err != nil {
-		return err
-	}
+// freeAllFlags holds the flags of "gateway locks free-all".
+type freeAllFlags struct {
+	project string
+}
 
-	project, err := projectToFree(ctx, env, *id)
+func (f *freeAllFlags) declare(flags *pflag.FlagSet) {
+	flags.StringVar(&f.project, "project", "", "project `UUID` or name; required")
+}
+
+// locksFreeAll implements "gateway locks free-all". It frees a project's locks directly in the store, bypassing the gateway.
+func locksFreeAll(ctx context.Context, env cli.Env, f freeAllFlags, _ []string) error {
+	project, err := projectToFree(ctx, env, f.project)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/internal/adminclient"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
@@ -20,40 +22,46 @@ import (
 
 var jobsRoute = adminclient.Route{Path: "jobs", Timeout: 30 * time.Second}
 
+// jobsFlags holds the flags of "gateway jobs".
+type jobsFlags struct {
+	query       url.Values
+	admin       *adminclient.Flags
+	onlyOverdue bool
+	asJSON      bool
+}
+
+func (f *jobsFlags) declare(flags *pflag.FlagSet) {
+	f.query = url.Values{}
+	f.admin = adminclient.AddFlags(flags)
+	cli.QueryFlag(flags, f.query, "project", "only jobs in the project with this UUID or `name`")
+	flags.BoolVar(&f.onlyOverdue, "overdue", false, "list only overdue jobs, and exit with 1 if there are any")
+	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array, like /jobs on the admin listener")
+}
+
 // jobsList implements "gateway jobs". With --overdue, it exits with status 1 if any job is overdue, for use as a
 // monitoring check.
-func jobsList(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("jobs")
-	query := url.Values{}
-	admin := adminclient.AddFlags(flags)
-	cli.QueryFlag(flags, query, "project", "only jobs in the project with this UUID or `name`")
-	onlyOverdue := flags.Bool("overdue", false, "list only overdue jobs, and exit with 1 if there are any")
-	asJSON := flags.Bool("json", false, "print a JSON array, like /jobs on the admin listener")
-	if err := cli.Parse(flags, args); err != nil {
-		return err
-	}
-
-	rows, err := fetchJobs(ctx, env, admin, query)
+func jobsList(ctx context.Context, env cli.Env, f jobsFlags, _ []string) error {
+	rows, err := fetchJobs(ctx, env, f.admin, f.query)
 	if err != nil {
 		return err
 	}
 
 	none := "No jobs are watched. To watch one, start it with gateway run --every or --overdue."
-	if *onlyOverdue {
+	if f.onlyOverdue {
 		rows = slices.DeleteFunc(rows, func(r jobs.Row) bool { return !r.Overdue })
 		none = "No jobs are overdue."
 	}
 
 	switch {
-	case *asJSON:
+	case f.asJSON:
 		err = json.NewEncoder(env.Stdout).Encode(rows)
 	case len(rows) == 0:
 		_, err = fmt.Fprintln(env.Stdout, none)
 	default:
-		err = printJobs(env.Stdout, rows, adminclient.FetchNames(ctx, env, admin))
+		err = printJobs(env.Stdout, rows, adminclient.FetchNames(ctx, env, f.admin))
 	}
 
-	if err == nil && *onlyOverdue && len(rows) > 0 {
+	if err == nil && f.onlyOverdue && len(rows) > 0 {
 		return cli.ExitCode(1)
 	}
 	return err
@@ -120,10 +128,7 @@ func describeRun(r *jobs.Run) string {
 }
 
 func jobsForget(ctx context.Context, env cli.Env, args []string) error {
-	name, err := cli.ParseArgument(env.Flags("jobs forget"), args, "job name")
-	if err != nil {
-		return err
-	}
+	name := args[0]
 	if mask.IsMasked(name) {
 		return maskedNameError(name, "gateway jobs")
 	}

@@ -4,31 +4,35 @@ import (
 	"context"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/lockcmd/locklist"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-func locksList(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("locks")
-	var view locklist.View
-	flags.StringVar(&view.Prefix, "prefix", "", "only locks whose names start with this prefix")
-	flags.Var((*input.Duration)(&view.OlderThan), "older-than", "only locks held for longer than this `duration`, for example 1h")
-	watch := flags.Bool("watch", false, "refresh the list every 2 seconds, or less often to stay within 10% of the quota")
-	flags.BoolVar(&view.JSON, "json", false, "print JSON, one lock per line")
-	if err := cli.Parse(flags, args); err != nil {
-		return err
-	}
+// listFlags holds the flags of "gateway locks".
+type listFlags struct {
+	view  locklist.View
+	watch bool
+}
 
+func (f *listFlags) declare(flags *pflag.FlagSet) {
+	flags.StringVar(&f.view.Prefix, "prefix", "", "only locks whose names start with this prefix")
+	cli.DurationFlag(flags, &f.view.OlderThan, "older-than", "only locks held for longer than this `duration`, for example 1h")
+	flags.BoolVar(&f.watch, "watch", false, "refresh the list every 2 seconds, or less often to stay within 10% of the quota")
+	flags.BoolVar(&f.view.JSON, "json", false, "print JSON, one lock per line")
+}
+
+func locksList(ctx context.Context, env cli.Env, f listFlags, _ []string) error {
 	client, err := newClient(env)
 	if err != nil {
 		return err
 	}
 
-	if *watch {
-		return view.Watch(ctx, client, env.Stdout, env.Stderr)
+	if f.watch {
+		return f.view.Watch(ctx, client, env.Stdout, env.Stderr)
 	}
-	return view.Show(ctx, client, env.Stdout)
+	return f.view.Show(ctx, client, env.Stdout)
 }
 
 // suggestLocks suggests the locks that are held, if the gateway responds within a second.

@@ -119,7 +119,7 @@ func TestLocks_ExplainsMissingSettings(t *testing.T) {
 		{map[string]string{"LOCKS_KEY": "sk-key"}, "LOCKS_URL"},
 		{map[string]string{"LOCKS_URL": "http://localhost", "LOCK_FENCING_TOKEN": "1"}, "gateway run doesn't pass it on"},
 	} {
-		if err := locksList(t.Context(), cli.Env{Environ: c.environ}, nil); err == nil || !strings.Contains(err.Error(), c.want) {
+		if err := locksList(t.Context(), cli.Env{Environ: c.environ}, listFlags{}, nil); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("gateway locks with %v: got %v, want an error with %q", c.environ, err, c.want)
 		}
 	}

@@ -3,16 +3,28 @@ package lockcmd
 import (
 	"bytes"
 	"errors"
-	"flag"
 	"math"
 	"reflect"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/lockcmd/run"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 )
+
+// parseRun returns the options of "gateway run" for a command line.
+func parseRun(words []string) (run.Options, error) {
+	var f runFlags
+	flags := pflag.NewFlagSet("run", pflag.ContinueOnError)
+	f.declare(flags)
+	if err := flags.Parse(words); err != nil {
+		return run.Options{}, err
+	}
+	return f.options(4711, flags.Args(), words)
+}
 
 func TestRun_ParsesFlagsBeforeAndAfterTheName(t *testing.T) {
 	defaults := run.Options{
@@ -29,14 +41,14 @@ func TestRun_ParsesFlagsBeforeAndAfterTheName(t *testing.T) {
 		"report --every 1m --grace 10s":          func(o *run.Options) { o.Every, o.Grace = time.Minute, 10*time.Second },
 		"report --every 1h --overdue 1h":         func(o *run.Options) { o.Every, o.Overdue = time.Hour, time.Hour },
 		"--wait 0 report --busy-exit 0":          func(o *run.Options) { o.Wait, o.BusyExit = 0, 0 },
-		"-wait=5m report --holder cron-2 --ttl 6s": func(o *run.Options) {
+		"--wait=5m report --holder cron-2 --ttl 6s": func(o *run.Options) {
 			o.Wait, o.Holder, o.TTL, o.Grace = 5*time.Minute, "cron-2", 6*time.Second, time.Second
 		},
 	} {
 		want := defaults
 		want.Arguments = strings.Fields(args)
 		change(&want)
-		got, err := parseRun(cli.Env{}, "4711", append(strings.Fields(args), "--", "bin/report.sh", "--ttl", "x"))
+		got, err := parseRun(append(strings.Fields(args), "--", "bin/report.sh", "--ttl", "x"))
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("run %s: got %+v, %v; want %+v", args, got, err, want)
 		}
@@ -45,12 +57,12 @@ func TestRun_ParsesFlagsBeforeAndAfterTheName(t *testing.T) {
 
 func TestRun_AddsIntervalToOverdueShorterThanInterval(t *testing.T) {
 	for overdue, want := range map[string]string{"1h": "25h", "10m": "24h10m", "30s": "24h0m30s"} {
-		var stderr bytes.Buffer
-		got, err := parseRun(cli.Env{Stderr: &stderr}, "4711", []string{"report", "--every", "24h", "--overdue", overdue, "--", "true"})
+		got, err := parseRun([]string{"report", "--every", "24h", "--overdue", overdue, "--", "true"})
+		warning := got.CorrectOverdue()
 
 		wantOverdue, _ := time.ParseDuration(want)
-		if err != nil || got.Overdue != wantOverdue || !strings.Contains(stderr.String(), "using --overdue "+want+" instead") {
-			t.Errorf("--overdue %s: got %v, error %v and stderr %q; want %s and a note that says so", overdue, got.Overdue, err, &stderr, want)
+		if err != nil || got.Overdue != wantOverdue || !strings.Contains(warning, "using --overdue "+want+" instead") {
+			t.Errorf("--overdue %s: got %v, error %v and warning %q; want %s and a note that says so", overdue, got.Overdue, err, warning, want)
 		}
 	}
 }
@@ -62,7 +74,12 @@ func TestRun_ExplainsInvalidArguments(t *testing.T) {
 		"report":                                        "gateway run report -- ./report.sh",
 		"report --":                                     "the command is missing",
 		"report ./report.sh":                            `unexpected argument "./report.sh"`,
-		"report --tll 5s -- true":                       "-tll",
+		"report ls -l":                                  `unexpected argument "ls"`,
+		"report --holder -- true":                       "--holder needs a value",
+		"report df -h":                                  `unexpected argument "df"`,
+		"report --tll 5s -- true":                       "unknown flag --tll",
+		"report -ttl 5s -- true":                        "-ttl needs two dashes: use --ttl",
+		"report -holder a -- true":                      "-holder needs two dashes: use --holder",
 		"report --ttl 4s -- true":                       "--ttl: must be 5s to 2160h",
 		"report --once 1s -- true":                      "--once: must be 5s to 2160h",
 		"report --once 100000h -- true":                 "--once: must be 5s to 2160h",
@@ -79,12 +96,9 @@ func TestRun_ExplainsInvalidArguments(t *testing.T) {
 		strings.Repeat("n", 124) + " --once 1h -- true": "--once: the lock name must be at most 123 characters",
 	} {
 		var stderr bytes.Buffer
-		err := app.Run(t.Context(), cli.Env{Stderr: &stderr}, strings.Fields("hold 4711 "+args))
+		err := app.Run(t.Context(), cli.Env{Stderr: &stderr}, strings.Fields("run "+args))
 		if !errors.Is(err, cli.ExitCode(run.ExitFailed)) || !strings.Contains(stderr.String(), want) {
 			t.Errorf("run %q: got %v and %q, want a failure with %q", args, err, stderr.String(), want)
 		}
-	}
-	if _, err := parseRun(cli.Env{Stdout: new(bytes.Buffer)}, "4711", []string{"-h"}); !errors.Is(err, flag.ErrHelp) {
-		t.Errorf("run -h: got %v, want flag.ErrHelp", err)
 	}
 }

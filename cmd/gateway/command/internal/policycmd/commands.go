@@ -9,22 +9,27 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/serverenv"
 )
 
-// Commands describes the commands, in the order of the man page.
+// Commands describes the commands, in the order of the manual.
 var Commands = []cli.Command{
 	{
-		Name: "policy check", Args: "[FILE]", Run: policyCheck,
+		Name: "policy check", Args: "[FILE]",
+		Takes:     cli.Arguments{Optional: 1},
+		Action:    cli.WithFlags((*checkFlags).declare, policyCheck),
 		Summary:   "check a policy file before you roll it out",
 		Example:   "gateway policy check --strict policy.yaml",
 		Variables: slices.Concat(routeVariables, []cli.Variable{fileVariable, serverenv.RegistryVariable, managersVariable}),
 	},
 	{
-		Name: "policy explain", Args: "[FILE]", Run: policyExplain,
+		Name: "policy explain", Args: "[FILE]",
+		Takes:     cli.Arguments{Optional: 1},
+		Action:    cli.WithFlags((*explainFlags).declare, policyExplain),
 		Summary:   "show a path's route and authorization, and a project's limits",
 		Example:   `echo "$KEY" | gateway policy explain policy.yaml --path /orders/7 --credential -`,
 		Variables: slices.Concat(routeVariables, []cli.Variable{fileVariable, serverenv.RegistryVariable, managersVariable}, serverenv.SecretVariables, serverenv.KeySetVariables, serverenv.ClaimVariables),
 	},
 	{
-		Name: "policy schema", Run: policySchema,
+		Name:    "policy schema",
+		Action:  cli.NoFlags(policySchema),
 		Summary: "print the policy file's JSON Schema for your editor",
 		Example: "gateway policy schema >policy.schema.json",
 	},

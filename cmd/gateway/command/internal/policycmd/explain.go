@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/spf13/pflag"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/devdata"
@@ -24,29 +25,42 @@ import (
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
+// explainFlags holds the flags of "gateway policy explain".
+type explainFlags struct {
+	set        *pflag.FlagSet
+	project    string
+	path       string
+	credential string
+	address    string
+	data       string
+}
+
+func (f *explainFlags) declare(flags *pflag.FlagSet) {
+	f.set = flags
+	flags.StringVar(&f.project, "project", "", "show the limits of the project with this UUID or `name` (default: the credential's project, or else the limits for unlisted projects)")
+	flags.StringVar(&f.path, "path", "", "show the route for this `path`, for example /orders/7 or 'POST /orders' (default method: GET)")
+	flags.StringVar(&f.credential, "credential", "", "check whether this `key` or token is allowed; - reads it from stdin, which keeps it out of the process list")
+	flags.StringVar(&f.address, "ip", "", "check whether blocked_ips and allowed_ips allow a client with this `address`")
+	flags.StringVar(&f.data, "data", "", "use the secret and the registry that gateway dev created in this `directory`")
+}
+
 // policyExplain implements "gateway policy explain". It prints up to three sections: who a credential belongs to, how a
 // request for a path is handled, and a project's limits.
-func policyExplain(ctx context.Context, env cli.Env, args []string) error {
-	flags := env.Flags("policy explain")
-	project := flags.String("project", "", "show the limits of the project with this UUID or `name` (default: the credential's project, or else the limits for unlisted projects)")
-	path := flags.String("path", "", "show the route for this `path`, for example /orders/7 or 'POST /orders' (default method: GET)")
-	credential := flags.String("credential", "", "check whether this `key` or token is allowed; - reads it from stdin, which keeps it out of the process list")
-	address := flags.String("ip", "", "check whether blocked_ips and allowed_ips allow a client with this `address`")
-	data := flags.String("data", "", "use the secret and the registry that gateway dev created in this `directory`")
-	file, err := parsePolicyPath(env, flags, args)
+func policyExplain(ctx context.Context, env cli.Env, f explainFlags, args []string) error {
+	file, err := policyPath(env, args)
 	if err != nil {
 		return err
 	}
-	if *data != "" {
-		if _, err := os.Stat(filepath.Join(*data, devdata.RegistryName)); err != nil && !cli.IsSet(flags, "credential") {
+	if f.data != "" {
+		if _, err := os.Stat(filepath.Join(f.data, devdata.RegistryName)); err != nil && !f.set.Changed("credential") {
 			return errors.New("--data: has no effect without --credential because the directory has no registry; add --credential or remove --data")
 		}
-		env.Environ = devdata.WithRegistry(env.Environ, *data)
+		env.Environ = devdata.WithRegistry(env.Environ, f.data)
 	}
 
 	var ip netip.Addr
-	if cli.IsSet(flags, "ip") {
-		if ip, err = parseIP(*address); err != nil {
+	if f.set.Changed("ip") {
+		if ip, err = parseIP(f.address); err != nil {
 			return err
 		}
 	}
@@ -56,18 +70,18 @@ func policyExplain(ctx context.Context, env cli.Env, args []string) error {
 		return err
 	}
 	pol := projects.Policy
-	if input.Clean(*project) == "" {
-		*project = uuid.Nil.String()
+	if input.Clean(f.project) == "" {
+		f.project = uuid.Nil.String()
 	}
-	id, err := projects.Find(*project)
+	id, err := projects.Find(f.project)
 	if err != nil {
 		return err
 	}
 
 	out := table.NewText(env.Stdout)
 	var from *sender
-	if cli.IsSet(flags, "credential") {
-		from, err = identify(env, projects, *credential, file, *data)
+	if f.set.Changed("credential") {
+		from, err = identify(env, projects, f.credential, file, f.data)
 		if err = cmp.Or(err, cli.CheckInterrupted(ctx)); err != nil {
 			return err
 		}
@@ -76,8 +90,8 @@ func policyExplain(ctx context.Context, env cli.Env, args []string) error {
 	}
 
 	lists := newIPCheck(ip, pol, id, from)
-	if *path != "" {
-		if err := explainPath(env, out, pol, input.Clean(*path), pol.Project(id).Plan, from, lists); err != nil {
+	if f.path != "" {
+		if err := explainPath(env, out, pol, input.Clean(f.path), pol.Project(id).Plan, from, lists); err != nil {
 			return err
 		}
 	} else if ip.IsValid() {

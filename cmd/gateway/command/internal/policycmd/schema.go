@@ -15,10 +15,7 @@ import (
 var schema string
 
 // policySchema implements "gateway policy schema".
-func policySchema(_ context.Context, env cli.Env, args []string) error {
-	if err := cli.Parse(env.Flags("policy schema"), args); err != nil {
-		return err
-	}
+func policySchema(_ context.Context, env cli.Env, _ []string) error {
 	_, err := io.WriteString(env.Stdout, schema)
 	return err
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/internal/adminclient"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
@@ -31,9 +33,8 @@ type usageFlags struct {
 
 // showUsage implements "gateway usage". With --month or --strict, it exits with status 1 if usage may be missing, so
 // that scripts don't bill from incomplete data.
-func showUsage(ctx context.Context, env cli.Env, args []string) error {
-	f, err := parseUsage(env, args, time.Now())
-	if err != nil {
+func showUsage(ctx context.Context, env cli.Env, f usageFlags, _ []string) error {
+	if err := f.finish(time.Now()); err != nil {
 		return err
 	}
 
@@ -110,9 +111,8 @@ func usageTime(header http.Header) string {
 	return fmt.Sprintf("from %s to %s UTC", since.Format(layout), until.Format(layout))
 }
 
-func parseUsage(env cli.Env, args []string, now time.Time) (usageFlags, error) {
-	f := usageFlags{query: url.Values{}, startedAt: now}
-	flags := env.Flags("usage")
+func (f *usageFlags) declare(flags *pflag.FlagSet) {
+	f.query = url.Values{}
 	cli.QueryFlag(flags, f.query, "project", "only the project with this UUID or `name`")
 	cli.QueryFlag(flags, f.query, "by", "`unit` to group by: project, day, hour or caller (default project)")
 	cli.QueryFlag(flags, f.query, "month", "show the bill for a `month` (last, this or YYYY-MM); exits with 1 if anything is missing")
@@ -123,9 +123,11 @@ func parseUsage(env cli.Env, args []string, now time.Time) (usageFlags, error) {
 	flags.BoolVar(&f.asCSV, "csv", false, "print CSV")
 	flags.BoolVar(&f.allowIncomplete, "allow-incomplete", false, "exit with 0 even if the bill has a warning")
 	flags.BoolVar(&f.strict, "strict", false, "exit with 1 if the time range may be missing usage, hasn't ended, or was widened to whole hours or days")
-	if err := cli.Parse(flags, args); err != nil {
-		return f, err
-	}
+}
+
+// finish validates the flags and resolves the time range that they select at now.
+func (f *usageFlags) finish(now time.Time) error {
+	f.startedAt = now
 
 	q, err := usageapi.ParseWithoutProject(f.query, now)
 	if f.asJSON && f.asCSV {
@@ -135,13 +137,13 @@ func parseUsage(env cli.Env, args []string, now time.Time) (usageFlags, error) {
 		err = errors.New("use either --strict or --allow-incomplete")
 	}
 	if err != nil {
-		return f, cli.Misuse(flags, err)
+		return cli.Misuse(err)
 	}
 
 	f.requested = q
 	if strings.EqualFold(f.query.Get("month"), "last") {
 		f.query.Set("month", q.Month) // send the exact month, in case the gateway's clock is still in the old month
-		return f, checkLastMonth(now)
+		return checkLastMonth(now)
 	}
-	return f, nil
+	return nil
 }

@@ -12,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
 )
@@ -92,7 +94,7 @@ func TestUsageCommand_LastMonthAvoidsRebillingAcrossTimeZones(t *testing.T) {
 		time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC):  "month=2026-11",
 		time.Date(2026, 11, 30, 19, 0, 0, 0, newYork): "month=2026-11",
 	} {
-		f, err := parseUsage(cli.Env{Stderr: io.Discard}, []string{"--month", " Last"}, now)
+		f, err := parseUsage([]string{"--month", " Last"}, now)
 		got := f.query.Encode()
 		if err != nil {
 			got = err.Error()
@@ -123,7 +125,7 @@ func TestUsageCommand_WaitsForAPeriodThatHasJustEnded(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			midnight := time.Now().UTC() // synctest's clock starts at midnight on 2000-01-01
 			time.Sleep(c.start)
-			f, err := parseUsage(cli.Env{Stderr: io.Discard}, strings.Fields(c.args), time.Now().UTC())
+			f, err := parseUsage(strings.Fields(c.args), time.Now().UTC())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -142,4 +144,14 @@ func TestUsageCommand_WaitsForAPeriodThatHasJustEnded(t *testing.T) {
 			}
 		})
 	}
+}
+
+// parseUsage returns the flags of "gateway usage" for a command line that is run at now.
+func parseUsage(words []string, now time.Time) (f usageFlags, err error) {
+	flags := pflag.NewFlagSet("usage", pflag.ContinueOnError)
+	f.declare(flags)
+	if err = flags.Parse(words); err == nil {
+		err = f.finish(now)
+	}
+	return f, err
 }

@@ -11,7 +11,8 @@ import (
 // Commands describes the command.
 var Commands = []cli.Command{
 	{
-		Name: "serve", Run: serve,
+		Name:      "serve",
+		Action:    cli.NoFlags(serve),
 		Summary:   "start the gateway with settings from the environment",
 		Example:   "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway serve",
 		Variables: serveVariables,

@@ -21,11 +21,7 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-func serve(ctx context.Context, env cli.Env, args []string) error {
-	if err := cli.Parse(env.Flags("serve"), args); err != nil {
-		return err
-	}
-
+func serve(ctx context.Context, env cli.Env, _ []string) error {
 	settings, err := serverenv.ServingSettings(env, env.Environ)
 	if err == nil {
 		err = Run(ctx, env, settings, func(Server) { notifyReady() })

@@ -10,10 +10,12 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/serverenv"
 )
 
-// Commands describes the commands, in the order of the man page.
+// Commands describes the commands, in the order of the manual.
 var Commands = []cli.Command{
 	{
-		Name: "store copy", Args: "FROM TO", Run: storeCopy,
+		Name: "store copy", Args: "FROM TO",
+		Takes:   twoURLs("two stores, each as a GATEWAY_STORE URL"),
+		Action:  cli.WithFlags((*copyFlags).declare, storeCopy),
 		Summary: "copy leases and usage to another store or a backup; stop the gateways first",
 		Example: "gateway store copy bolt://gateway-data/locks.db env:NEW_STORE",
 		Variables: slices.Concat([]cli.Variable{
@@ -23,7 +25,9 @@ var Commands = []cli.Command{
 		}, serverenv.StoreVariables),
 	},
 	{
-		Name: "registry import", Args: "FILE", Run: registryImport,
+		Name: "registry import", Args: "FILE",
+		Takes:   cli.One("policy file path"),
+		Action:  cli.NoFlags(registryImport),
 		Summary: "copy a policy file's projects and revocations into the registry",
 		Example: "GATEWAY_REGISTRY=postgres://gateway@db/locks gateway registry import policy.yaml",
 		Details: registryImportDetails,
@@ -34,7 +38,9 @@ var Commands = []cli.Command{
 		},
 	},
 	{
-		Name: "registry copy", Args: "FROM TO", Run: registryCopy,
+		Name: "registry copy", Args: "FROM TO",
+		Takes:   twoURLs("two registries, each as a GATEWAY_REGISTRY URL"),
+		Action:  cli.NoFlags(registryCopy),
 		Summary: "copy a registry into an empty one",
 		Example: "gateway registry copy bolt://gateway-data/registry.db env:NEW_REGISTRY",
 		Details: registryCopyDetails,
@@ -46,7 +52,8 @@ var Commands = []cli.Command{
 		},
 	},
 	{
-		Name: "registry accept", Run: manager.Command(registryAccept),
+		Name:      "registry accept",
+		Action:    manager.Command(cli.NoFlags(registryAccept)),
 		Summary:   "acknowledge that a restore lost registry changes; redo those changes first",
 		Example:   "gateway registry accept",
 		Variables: manager.Variables,

@@ -22,13 +22,8 @@ const registryCopyTimeout = 10 * time.Minute
 
 // registryCopy implements "gateway registry copy". It copies a registry into an empty one, or updates an earlier copy.
 func registryCopy(ctx context.Context, env cli.Env, args []string) (err error) {
-	fromURL, toURL, err := parseTwoURLs(env.Flags("registry copy"), args, "two registries, each as a GATEWAY_REGISTRY URL")
-	if err != nil {
-		return err
-	}
-
-	from, fromErr := registrySettings(env, fromURL)
-	to, toErr := registrySettings(env, toURL)
+	from, fromErr := registrySettings(env, args[0])
+	to, toErr := registrySettings(env, args[1])
 	if err := errors.Join(nameArgumentInError("FROM", fromErr), nameArgumentInError("TO", toErr)); err != nil {
 		return err
 	}

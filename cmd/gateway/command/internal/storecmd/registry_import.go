@@ -17,11 +17,7 @@ import (
 // registryImport implements "gateway registry import". It copies a policy file's projects and revocations directly into
 // the registry database.
 func registryImport(ctx context.Context, env cli.Env, args []string) (err error) {
-	path, err := cli.ParseArgument(env.Flags("registry import"), args, "policy file path")
-	if err != nil {
-		return err
-	}
-
+	path := args[0]
 	settings, err := serverenv.StoreSettings(env, env.Environ)
 	if err != nil {
 		return err

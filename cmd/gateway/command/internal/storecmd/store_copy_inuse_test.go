@@ -32,7 +32,7 @@ func TestStoreCopy_CopiesWhatIsInUse(t *testing.T) {
 	// The command's own history must not be recorded.
 	var stderr testkit.Log
 	env := cli.Env{Stdout: io.Discard, Stderr: &stderr, Environ: map[string]string{"GATEWAY_AUDIT_HISTORY": "redis://127.0.0.1:1"}}
-	if err := storeCopy(t.Context(), env, []string{"bolt://" + from, "bolt://" + to}); err != nil || !strings.Contains(stderr.String(), "used GATEWAY_REGISTRY") {
+	if err := storeCopy(t.Context(), env, copyFlags{}, []string{"bolt://" + from, "bolt://" + to}); err != nil || !strings.Contains(stderr.String(), "used GATEWAY_REGISTRY") {
 		t.Fatalf("store copy: got error %v and output %q, want a note about the registry", err, &stderr)
 	}
 

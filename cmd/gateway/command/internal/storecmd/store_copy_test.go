@@ -40,7 +40,7 @@ func TestStoreCopy_ReportsWhichArgumentIsInvalid(t *testing.T) {
 	} {
 		var stderr testkit.Log
 		environ := map[string]string{"SAME": "bolt://" + dir + "/a", "GATEWAY_REDIS_MODE": "cluster"}
-		err := storeCopy(t.Context(), cli.Env{Stdout: io.Discard, Stderr: &stderr, Environ: environ}, strings.Fields(strings.ReplaceAll(args, "DIR", dir)))
+		err := app.Run(t.Context(), cli.Env{Stdout: io.Discard, Stderr: &stderr, Environ: environ}, strings.Fields("store copy "+strings.ReplaceAll(args, "DIR", dir)))
 		if got := fmt.Sprint(err, &stderr); err == nil || !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
 			t.Errorf("store copy %s: got %q, want an error with %q and no password", args, got, want)
 		}
@@ -83,7 +83,7 @@ func TestStoreCopy_PreservesJobMonitoring(t *testing.T) {
 	watchJobsIn(t, to, func(w *jobs.Watcher) { w.Note(success("report", "after the move", 0)) })
 
 	env := cli.Env{Stdout: io.Discard, Stderr: &testkit.Log{}}
-	if err := storeCopy(t.Context(), env, []string{"bolt://" + from, "bolt://" + to}); err != nil {
+	if err := storeCopy(t.Context(), env, copyFlags{}, []string{"bolt://" + from, "bolt://" + to}); err != nil {
 		t.Fatal(err)
 	}
 	watchJobsIn(t, to, func(w *jobs.Watcher) {
@@ -100,7 +100,7 @@ func TestStoreCopy_FailsIfUsageServerIsDown(t *testing.T) {
 	environ := map[string]string{"GATEWAY_STORE": "bolt://" + from, "GATEWAY_AUDIT_HISTORY": "redis://" + redistest.FreeAddr(t)}
 
 	var output testkit.Log
-	err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output, Environ: environ}, []string{"env:GATEWAY_STORE", "bolt://" + from + ".backup"})
+	err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output, Environ: environ}, copyFlags{}, []string{"env:GATEWAY_STORE", "bolt://" + from + ".backup"})
 	if !strings.Contains(fmt.Sprint(err), "not all usage") || strings.Contains(fmt.Sprint(err, &output), "copied and verified") {
 		t.Errorf("the backup returned %v and said:\n%s\nwant an error about usage", err, &output)
 	}
@@ -112,7 +112,7 @@ func TestStoreCopy_CopiesButFailsWhileAGatewayRuns(t *testing.T) {
 	g := clitest.StartGateway(t, map[string]string{"GATEWAY_STORE": live})
 	run := func(from, to string) (stdout string, err error) {
 		var printed testkit.Log
-		err = storeCopy(t.Context(), cli.Env{Stdout: &printed, Stderr: io.Discard}, []string{from, to})
+		err = storeCopy(t.Context(), cli.Env{Stdout: &printed, Stderr: io.Discard}, copyFlags{}, []string{from, to})
 		return printed.String(), err
 	}
 
@@ -171,7 +171,7 @@ func TestStoreCopy_ReportsWhatWasNotCopied(t *testing.T) {
 
 	var output testkit.Log
 	env := cli.Env{Stdout: io.Discard, Stderr: &output, Environ: map[string]string{"GATEWAY_REGISTRY": "bolt://" + from + ".registry"}}
-	err := storeCopy(t.Context(), env, []string{"bolt://" + from, "bolt://" + t.TempDir() + "/locks.db"})
+	err := storeCopy(t.Context(), env, copyFlags{}, []string{"bolt://" + from, "bolt://" + t.TempDir() + "/locks.db"})
 	for _, want := range []string{"warning: no usage was copied because " + from + ".usage is missing", "doesn't copy the customer registry"} {
 		if err != nil || !strings.Contains(output.String(), want) {
 			t.Errorf("a restore from one file returned %v and said:\n%s\nwant %q", err, &output, want)

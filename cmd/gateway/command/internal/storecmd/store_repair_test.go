@@ -115,7 +115,7 @@ func (c customer) wantLockAndBill(lockURL, usageURL string) {
 func copyStore(t *testing.T, environ map[string]string, from, to string) string {
 	t.Helper()
 	var output testkit.Log
-	if err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output, Environ: environ}, []string{from, to}); err != nil {
+	if err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output, Environ: environ}, copyFlags{}, []string{from, to}); err != nil {
 		t.Fatalf("copying %s to %s: %v\n%s", from, to, err, &output)
 	}
 	return output.String()
@@ -172,7 +172,7 @@ func TestMissingTable_FailedBackupKeepsIntactBills(t *testing.T) {
 	postgres.Exec(t, "DROP TABLE gateway_audit.usage_writers, gateway_audit.usage_hours")
 
 	var output testkit.Log
-	if err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output}, []string{postgres.URL(), backup}); err == nil {
+	if err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output}, copyFlags{}, []string{postgres.URL(), backup}); err == nil {
 		t.Errorf("backing up with two usage tables missing: got no error and %q, want an error", &output)
 	}
 	c.wantLockAndBill(backup, backup)
@@ -185,7 +185,7 @@ func TestMissingTable_BackupFailsIfAPartitionIsDetached(t *testing.T) {
 	postgres.Exec(t, "ALTER TABLE gateway_audit.usage DETACH PARTITION gateway_audit.usage_days")
 
 	var output testkit.Log
-	err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output}, []string{postgres.URL(), "bolt://" + t.TempDir() + "/backup.db"})
+	err := storeCopy(t.Context(), cli.Env{Stdout: &output, Stderr: &output}, copyFlags{}, []string{postgres.URL(), "bolt://" + t.TempDir() + "/backup.db"})
 	if !strings.Contains(fmt.Sprint(err), "usage_days") {
 		t.Errorf("backing up with a detached partition: got error %v, want one that names usage_days", err)
 	}
@@ -211,7 +211,7 @@ func TestMissingTable_BackupFailsIfItLacksUsage(t *testing.T) {
 			} {
 				var output testkit.Log
 				env := cli.Env{Stdout: &output, Stderr: &output, Environ: environ}
-				err := storeCopy(t.Context(), env, []string{from, "bolt://" + t.TempDir() + "/backup.db"})
+				err := storeCopy(t.Context(), env, copyFlags{}, []string{from, "bolt://" + t.TempDir() + "/backup.db"})
 				if want := "docs/postgres.md#a-table-is-missing"; !strings.Contains(fmt.Sprint(err), want) {
 					t.Errorf("backing up %s: got error %v, want one that says %q", from, err, want)
 				}
