@@ -110,6 +110,10 @@ func TestPolicySchema_AgreesWithParserOnEdgeCases(t *testing.T) {
 		inProject + "{requests_per_1h: 5}}": false,
 		"routes: {/: {limit_groups: A}}":    false,
 
+		"routes: {/: {max_body: 2mb}}":     true,
+		"routes: {/: {max_body: 10m}}":     false,
+		"routes: {/: {max_body: '1,5MB'}}": false,
+
 		"routes: {/: {cost: 1, cost_field: a + 5*b}}": true,
 		"routes: {/: {cost: 1, cost_field: a + 0*b}}": false,
 		"routes: {/: {cost: 1, cost_field: [a, b]}}":  false,
