@@ -124,7 +124,7 @@ func (e Gateway) begin(host *fiber.Ctx, c *fasthttp.RequestCtx, proxies *hostPro
 	viaProxy := proxies.resolveClient(host.App(), c, e.Locks.Trusted)
 	r := e.Observer.Begin(c)
 	if viaProxy {
-		r.IDs.IsFromProxy = true
+		r.ExternalIDs.IsFromProxy = true
 	}
 	return r
 }

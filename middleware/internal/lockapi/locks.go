@@ -109,7 +109,7 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 // isRemote reports whether a request came from another machine or through a proxy. A trusted proxy is recognized by its
 // address, because its X-Forwarded-For header may have been removed by now.
 func (l Locks) isRemote(c *fasthttp.RequestCtx) bool {
-	return !clientconn.IsLocal(c) || request.RecordOf(c).IDs.IsFromProxy || l.Trusted.Contains(clientconn.Address(c, nil))
+	return !clientconn.IsLocal(c) || request.RecordOf(c).ExternalIDs.IsFromProxy || l.Trusted.Contains(clientconn.Address(c, nil))
 }
 
 // recordUnparsed records the lock key of a customer request that was refused before parsing. For a renewal, it also

@@ -123,7 +123,7 @@ func (a *Audit) Client(c *fasthttp.RequestCtx) string {
 		hops := clientconn.Hops(nil, c, a.Trusted)
 		r.Client = hops[0].String()
 		if a.Trusted.Contains(hops[len(hops)-1]) {
-			r.IDs.IsFromProxy = true
+			r.ExternalIDs.IsFromProxy = true
 		}
 		r.readIDs(&c.Request.Header)
 		r.userAgent = c.Request.Header.UserAgent()

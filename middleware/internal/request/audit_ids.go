@@ -43,22 +43,22 @@ type externalIDs struct {
 // readIDs fills in r.ids from the request headers.
 func (r *Record) readIDs(h *fasthttp.RequestHeader) {
 	if sent := h.PeekAll(requestid.Header); len(sent) > 0 {
-		r.IDs.request = string(sent[0])
+		r.ExternalIDs.request = string(sent[0])
 		if len(sent) > 1 {
-			r.IDs.added, r.IDs.hasSeveral = string(sent[len(sent)-1]), true
+			r.ExternalIDs.added, r.ExternalIDs.hasSeveral = string(sent[len(sent)-1]), true
 		}
-		r.IDs.bearer = bytes.Clone(CutBearer(h.PeekAll(fiber.HeaderAuthorization)))
+		r.ExternalIDs.bearer = bytes.Clone(CutBearer(h.PeekAll(fiber.HeaderAuthorization)))
 	}
 
 	if r.Span != nil && r.Span.SpanContext().HasTraceID() {
-		r.IDs.trace = r.Span.SpanContext().TraceID().String()
+		r.ExternalIDs.trace = r.Span.SpanContext().TraceID().String()
 	} else {
-		r.IDs.trace = requestid.TraceID(TraceHeaders{h}.Get("traceparent"))
+		r.ExternalIDs.trace = requestid.TraceID(TraceHeaders{h}.Get("traceparent"))
 	}
 
 	for _, name := range tokenHeaders {
 		for _, token := range h.PeekAll(name) {
-			r.IDs.tokens = append(r.IDs.tokens, string(token))
+			r.ExternalIDs.tokens = append(r.ExternalIDs.tokens, string(token))
 		}
 	}
 }
@@ -77,15 +77,15 @@ func isLockToken(h *fasthttp.RequestHeader, id string) bool {
 
 // readResponseID records the response's X-Request-Id, unless that id is already known.
 func (r *Record) readResponseID(h *fasthttp.ResponseHeader) {
-	if id := h.Peek(requestid.Header); r.IDs.response == "" && string(id) != r.RequestID {
-		r.IDs.response = string(id)
+	if id := h.Peek(requestid.Header); r.ExternalIDs.response == "" && string(id) != r.RequestID {
+		r.ExternalIDs.response = string(id)
 	}
 }
 
 // ReadHostResponseID is like readResponseID, but for an app that embeds the gateway. The app might not normalize header
 // names, so this also looks for Fiber's spelling, X-Request-ID.
 func (r *Record) ReadHostResponseID(h *fasthttp.ResponseHeader) {
-	r.IDs.response = cmp.Or(string(h.Peek(fiber.HeaderXRequestID)), string(h.Peek(requestid.Header)))
+	r.ExternalIDs.response = cmp.Or(string(h.Peek(fiber.HeaderXRequestID)), string(h.Peek(requestid.Header)))
 }
 
 // addIDs adds the request's X-Request-Id, the trace id and the upstream's request id to e. Duplicate ids are omitted to
@@ -93,7 +93,7 @@ func (r *Record) ReadHostResponseID(h *fasthttp.ResponseHeader) {
 func (r *Record) addIDs(e *audit.Event) {
 	// Overwrite the ids with their masked versions. Masking needs the request's credential, which may be gone by the
 	// time the request's last audit line is written.
-	ids := &r.IDs
+	ids := &r.ExternalIDs
 	ids.request = r.withoutSecrets(ids.request)
 	ids.added = r.withoutSecrets(ids.added)
 	ids.response = r.withoutSecrets(ids.response)
@@ -122,19 +122,19 @@ func unlessRepeated(id string, e *audit.Event) string {
 // withoutSecrets returns a version of id that is safe to log. It returns "" if id contains the request's lock token or
 // job token, which would let anyone reading the log take over the lease.
 func (r *Record) withoutSecrets(id string) string {
-	if id == "" || len(id) > maxSearchedID || len(r.IDs.tokens) > maxSearchedTokens {
+	if id == "" || len(id) > maxSearchedID || len(r.ExternalIDs.tokens) > maxSearchedTokens {
 		return ""
 	}
 
 	folded := foldToken(id)
-	for _, token := range r.IDs.tokens {
+	for _, token := range r.ExternalIDs.tokens {
 		if token = foldToken(token); token != "" && strings.Contains(folded, token) {
 			return ""
 		}
 	}
 
 	// Adopted API keys have no fixed format, so no pattern can find them. Mask the exact credential that the request sent.
-	for _, credential := range [...][]byte{r.SentCredential, r.IDs.bearer} {
+	for _, credential := range [...][]byte{r.SentCredential, r.ExternalIDs.bearer} {
 		if minMaskedCredential <= len(credential) && len(credential) <= len(id) {
 			id = strings.ReplaceAll(id, string(credential), "[token]")
 		}

@@ -61,7 +61,7 @@ func TestAudit_RecordsCorrelationIDsWithoutSecrets(t *testing.T) {
 		"the job token":          {request: "try-1-" + traceID, response: "u", isFromProxy: true, tokenHeader: request.HeaderJobToken, want: "||u|"},
 	} {
 		r := &request.Record{Event: audit.Event{RequestID: own, Operation: audit.Forward, Status: http.StatusBadGateway}, Span: test.span}
-		r.IDs.IsFromProxy = test.isFromProxy
+		r.ExternalIDs.IsFromProxy = test.isFromProxy
 		r.SentCredential = []byte(adoptedKey)
 
 		c := &fasthttp.RequestCtx{}

@@ -12,7 +12,7 @@ import (
 
 func TestAudit_OmitsIDIfThereAreTooManyTokensToSearchFor(t *testing.T) {
 	for tokens, want := range map[int]string{maxSearchedTokens: "id", maxSearchedTokens + 1: ""} {
-		r := Record{IDs: externalIDs{tokens: slices.Repeat([]string{"token"}, tokens)}}
+		r := Record{ExternalIDs: externalIDs{tokens: slices.Repeat([]string{"token"}, tokens)}}
 		if got := r.withoutSecrets("id"); got != want {
 			t.Errorf("with %d lock tokens: got the id %q, want %q", tokens, got, want)
 		}

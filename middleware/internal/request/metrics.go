@@ -13,22 +13,22 @@ func (r *Record) countByRoute(code string) {
 		request.UpstreamTime = r.UpstreamTime
 	}
 
-	r.Stream.metrics = r.Requests.Routes()
+	r.Stream.metrics = r.Metrics.Routes()
 	r.Stream.metrics.Count(&request)
 }
 
 // Report counts the request in the metrics and ends its span.
 func (r *Record) Report() {
-	if r.Requests == nil { // the request had no response, couldn't be parsed, or was reported already
+	if r.Metrics == nil { // the request had no response, couldn't be parsed, or was reported already
 		return
 	}
 
 	labels := r.Labels()
-	r.Requests.Count(labels, r.Duration-r.Waited)
+	r.Metrics.Count(labels, r.Duration-r.Waited)
 	if r.Operation == telemetry.Forward {
 		r.countByRoute(labels.Code)
 	}
-	r.Requests = nil
+	r.Metrics = nil
 
 	if r.Span != nil {
 		telemetry.EndRequest(r.Span, r.RequestID, labels, r.Time.Add(r.Duration))

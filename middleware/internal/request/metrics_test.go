@@ -17,7 +17,7 @@ func reportForwarded(routes *telemetry.Routes) func() {
 	r := &Record{Event: audit.Event{Operation: telemetry.Forward, Status: 200, Route: "/v2/orders", Upstream: "orders.internal:8080"}, Duration: time.Second}
 	r.SetTimes(0, time.Millisecond)
 	return func() {
-		r.Requests = requests
+		r.Metrics = requests
 		r.Report()
 	}
 }

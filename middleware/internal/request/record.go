@@ -34,7 +34,7 @@ import (
 // A Record exposes only a fingerprint of the lock token. However, a client may have put a credential in LockKey, Holder
 // or Requester, so the audit log masks credentials in those fields.
 type Record struct {
-	// Event holds the values to log. Set each as soon as it's known; see the event method for those that are derived.
+	// Event holds the values to log. Set each as soon as it's known; see MainEvent for those that are derived.
 	//   - LockKey keeps an invalid key as it was sent, but truncated.
 	//   - Requester is the holder name sent with the request, or the default assigned to it.
 	//   - Method is the HTTP method as the client sent it.
@@ -51,7 +51,7 @@ type Record struct {
 
 	// Telemetry and status.
 	Span        trace.Span          // the request's span; nil without tracing
-	Requests    *telemetry.Requests // metrics to count the request in; nil once it has been counted
+	Metrics     *telemetry.Requests // metrics to count the request in; nil once it has been counted
 	Log         *slog.Logger
 	TrafficInfo TrafficInfo // input for the gateway's status
 
@@ -66,7 +66,7 @@ type Record struct {
 	StrictAudit *Audit // the Observer's Audit; nil without GATEWAY_AUDIT_STRICT
 	firstLine   firstLine
 	Stream      streamState
-	IDs         externalIDs // ids that other systems assigned to the request
+	ExternalIDs externalIDs // ids that other systems assigned to the request
 	userAgent   []byte      // aliases the request; may contain secrets, so log it only through agentOf
 
 	// Malformed requests.

@@ -162,7 +162,7 @@ func (o Observer) End(c *fasthttp.RequestCtx, r *request.Record, now time.Time) 
 
 	r.Status = c.Response.StatusCode()
 	r.Duration = now.Sub(r.Time)
-	r.Requests = o.Requests
+	r.Metrics = o.Requests
 	r.AddUsage()
 	r.RecordForStatus(c)
 	if r.Span != nil {
