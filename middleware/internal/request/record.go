@@ -42,11 +42,11 @@ type Record struct {
 
 	Duration    time.Duration
 	Has         Headers
+	Continued   bool            // true if the request was admitted with 100 Continue and is handled again with its body
 	Context     context.Context // carries the request's span; never canceled
 	Sent        time.Time       // when the last command was sent to the store
 	FencedUntil time.Time       // expiry of the lease in the request's fence; zero if there is none
 	FencedAt    time.Time       // when the store last confirmed the request's fence
-	Continued   bool            // true if the request was admitted with 100 Continue and is handled again with its body
 	Caller      Caller          // identity sent to the upstream; zero if anonymous
 
 	// Telemetry and status.
@@ -79,8 +79,8 @@ type Record struct {
 	UnverifiedIPs []netip.Addr // addresses that must also pass the IP lists; see clientconn.Unverified
 
 	// The caller and its credential.
-	Permitted  bool          // true if the caller is authorized for this lock or registry request
 	unverified *auth.Refusal // why the credential can't be verified yet
+	Permitted  bool          // true if the caller is authorized for this lock or registry request
 	KeyOnly    KeyOnlyUse    // how the route's key_only affected the credential lookup
 	Credential []byte        // the caller's credential, kept for rechecks; points into the request buffer
 
