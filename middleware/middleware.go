@@ -26,7 +26,7 @@ type RequestPath struct {
 	// Proxy is nil if there is neither an upstream nor a policy file. Otherwise, the caller must close it.
 	Proxy *Proxy
 
-	embedded embedded.Gateway
+	embedded embedded.Handlers
 }
 
 // New builds the request path and registers its metrics. The lock endpoints, the proxy and an app's guards all share

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// These tests pin the voting rule's thresholds. Package middleware tests complete scenarios through real admission.
+// These tests pin the voting rule's thresholds. Package request tests complete scenarios through real admission.
 
 // letters maps each letter in a test case to the requests that a customer sends between two checks.
 var letters = map[byte]struct {

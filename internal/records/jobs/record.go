@@ -60,7 +60,7 @@ func parse(value []byte) (r record) {
 }
 
 func (r record) encode() []byte {
-	value, _ := json.Marshal(r) // can't fail: the middleware has checked the times
+	value, _ := json.Marshal(r) // can't fail: the lock endpoints have checked the times
 	return value
 }
 

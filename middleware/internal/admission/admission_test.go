@@ -30,7 +30,7 @@ func TestAdmission_CountsAnOldSecretOncePerRequest(t *testing.T) {
 	}
 	a := &Admission{Credentials: credentials, Policy: func() *policy.Policy { return nil }}
 	c := &fasthttp.RequestCtx{}
-	c.SetUserValue(request.RecordKey{}, &request.Record{})
+	request.SetRecord(c, &request.Record{})
 	c.Request.Header.Set(fiber.HeaderAuthorization, "Bearer "+key)
 	for range 3 {
 		if _, err := a.Authenticate(c); err != nil {

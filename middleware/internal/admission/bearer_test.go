@@ -39,7 +39,7 @@ func TestAuthorization_ExplainsMalformedHeaderWithValidKey(t *testing.T) {
 		c := &fasthttp.RequestCtx{}
 		c.Request.Header.Set(fiber.HeaderAuthorization, value)
 		identify := func(route policy.Route) string {
-			c.SetUserValue(request.RecordKey{}, &request.Record{})
+			request.SetRecord(c, &request.Record{})
 			request.RecordOf(c).Has.Authorization = true
 			return fmt.Sprint(a.Identify(c, request.RecordOf(c), route))
 		}
@@ -115,7 +115,7 @@ func TestAuthorization_NeverRecommendsBearerForBoundToken(t *testing.T) {
 	refusal := func(value string, route policy.Route) error {
 		c := &fasthttp.RequestCtx{}
 		c.Request.Header.Set(fiber.HeaderAuthorization, value)
-		c.SetUserValue(request.RecordKey{}, &request.Record{Has: request.Headers{Authorization: true}})
+		request.SetRecord(c, &request.Record{Has: request.Headers{Authorization: true}})
 		route.Auth = configs.ProxyAuthRequired
 		return new(Admission).Identify(c, request.RecordOf(c), route)
 	}

@@ -65,7 +65,7 @@ func decideOn(conn net.Conn, a *Admission, command lockcore.Command, preferences
 	for _, preference := range preferences {
 		c.Request.Header.Add("Prefer", preference)
 	}
-	c.SetUserValue(request.RecordKey{}, &request.Record{Event: audit.Event{Time: time.Now()}, Context: context.Background()})
+	request.SetRecord(c, &request.Record{Event: audit.Event{Time: time.Now()}, Context: context.Background()})
 	return a.decide(c, ratelimit.Charge{Limit: patienceLimit}, command)
 }
 

@@ -16,6 +16,7 @@ import (
 // ErrNotAPath refuses a request whose target doesn't begin with a slash.
 var ErrNotAPath = request.Invalid("The request target must be a path: this is not a forward proxy.")
 
+// These errors refuse a request that the API might handle under a different route.
 var (
 	ErrAmbiguousPath = request.Invalid("The request path is ambiguous, because servers can interpret it in different ways. " +
 		"Check its spelling and capitalization, and avoid percent-encoding, dot segments and double slashes.")

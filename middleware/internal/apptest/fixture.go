@@ -1,3 +1,4 @@
+// Package apptest builds the public listener's app for tests that send whole requests.
 package apptest
 
 import (
@@ -82,6 +83,7 @@ func (f *Fixture) Send(method, path, body string) (*http.Response, map[string]an
 	return f.SendAs(uuid.NewString(), method, path, body)
 }
 
+// SendAs is like Send, with the given request id.
 func (f *Fixture) SendAs(requestID, method, path, body string) (*http.Response, map[string]any) {
 	f.T.Helper()
 	request := httptest.NewRequestWithContext(f.T.Context(), method, path, strings.NewReader(body))
@@ -106,6 +108,7 @@ func (f *Fixture) SendAs(requestID, method, path, body string) (*http.Response, 
 	return response, fields
 }
 
+// Acquire asks for a five-second lease on the lock "a".
 func (f *Fixture) Acquire() (*http.Response, map[string]any) {
 	return f.Send(http.MethodPost, "/locks/a/lease", `{"ttl_seconds": 5}`)
 }

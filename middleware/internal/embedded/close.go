@@ -36,7 +36,7 @@ func (g *guardedRequest) uncount() {
 
 // Close makes the guards refuse new requests, waits for the running ones until ctx is done, and ends the open streams.
 // Call it before closing the store and the audit log.
-func (e Gateway) Close(ctx context.Context) {
+func (e Handlers) Close(ctx context.Context) {
 	requests := &e.shared.requests
 	requests.isClosed.Store(true)
 	for requests.count.Load() > 0 && ctx.Err() == nil {

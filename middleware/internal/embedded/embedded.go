@@ -19,12 +19,12 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/server"
 )
 
-// Gateway serves requests inside a program's own Fiber app, rather than one created by NewApp. That app is called the
-// host. Programs use Embedded through the gateway package.
+// Handlers serves requests inside a program's own Fiber app, rather than one created by server.NewApp. That app is
+// called the host.
 //
-// Embedded works on a copy of each request. As a result, the host's settings can't affect how the request is parsed,
+// Handlers works on a copy of each request. As a result, the host's settings can't affect how the request is parsed,
 // and the host's handlers never see the pooled Record.
-type Gateway struct {
+type Handlers struct {
 	Observer server.Observer
 	Locks    lockapi.Locks
 
@@ -44,22 +44,22 @@ type hostState struct {
 	rewriteWarnedIn atomic.Int64 // see warnAboutRewrite; in minutes since the Unix epoch
 }
 
-// New returns an Embedded whose routes take their defaults from settings.
-func New(observer server.Observer, locks lockapi.Locks, settings configs.Settings) Gateway {
+// New returns Handlers whose routes take their defaults from settings.
+func New(observer server.Observer, locks lockapi.Locks, settings configs.Settings) Handlers {
 	shared := &hostState{settings: settings, spool: spool.New(os.TempDir(), spool.MaxFiles(clientconn.UpstreamLimit(false)))}
 	shared.streams.open = map[*hostStream]struct{}{}
-	return Gateway{Observer: observer, Locks: locks, shared: shared}
+	return Handlers{Observer: observer, Locks: locks, shared: shared}
 }
 
-func (e Gateway) log() *slog.Logger { return cmp.Or(e.Observer.Logger, slog.Default()) }
+func (e Handlers) log() *slog.Logger { return cmp.Or(e.Observer.Logger, slog.Default()) }
 
 // Handler serves the lock endpoints under its mount path and passes other requests to the next handler. At the root, it
-// also keeps requests from getting around the guards that follow; see embedded_gaps.go.
-func (e Gateway) Handler() fiber.Handler { return e.newEndpoints().handle }
+// also keeps requests from getting around the guards that follow; see gaps.go.
+func (e Handlers) Handler() fiber.Handler { return e.newEndpoints().handle }
 
 // endpoints serves the gateway's own endpoints in the host.
 type endpoints struct {
-	Gateway
+	Handlers
 
 	router    fasthttp.RequestHandler
 	proxies   hostProxies
@@ -67,11 +67,11 @@ type endpoints struct {
 	warnGuard sync.Once
 }
 
-func (e Gateway) newEndpoints() *endpoints {
+func (e Handlers) newEndpoints() *endpoints {
 	router := fiber.New(fiber.Config{CaseSensitive: true, StrictRouting: true, ErrorHandler: request.WriteError})
 	e.Locks.AddRoutes(router)
 	router.Handler() // builds the routing tree
-	return &endpoints{Gateway: e, router: e.Observer.RecoverPanic(server.AllowAnyMethod(router))}
+	return &endpoints{Handlers: e, router: e.Observer.RecoverPanic(server.AllowAnyMethod(router))}
 }
 
 func (e *endpoints) handle(host *fiber.Ctx) error {
@@ -119,7 +119,7 @@ func (e *endpoints) serve(host *fiber.Ctx, path []byte) error {
 }
 
 // begin creates the Record for c, a copy of the host's request.
-func (e Gateway) begin(host *fiber.Ctx, c *fasthttp.RequestCtx, proxies *hostProxies) *request.Record {
+func (e Handlers) begin(host *fiber.Ctx, c *fasthttp.RequestCtx, proxies *hostProxies) *request.Record {
 	e.Observer.DropUntrusted(c)
 	viaProxy := proxies.resolveClient(host.App(), c, e.Locks.Trusted)
 	r := e.Observer.Begin(c)

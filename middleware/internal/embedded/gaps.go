@@ -161,7 +161,7 @@ func (g *prefixGuard) explainSkip(host *fiber.Ctx) error {
 
 // warnAboutGaps logs the gaps in an app that has neither Protect nor Handler at its root, where nothing can close them.
 // It inspects each app once.
-func (e Gateway) warnAboutGaps(app *fiber.App) {
+func (e Handlers) warnAboutGaps(app *fiber.App) {
 	e.shared.inspected.do(app, func() {
 		stackMu.Lock()
 		defer stackMu.Unlock()

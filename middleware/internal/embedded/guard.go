@@ -22,18 +22,18 @@ import (
 // callback and then the next handler. The Record is valid only during the callback.
 //
 // A request that goes through several guards must satisfy all of them, but is counted and audited only once.
-func (e Gateway) GuardFor(needs *policy.Requirement, admitted func(*fiber.Ctx, *request.Record)) fiber.Handler {
+func (e Handlers) GuardFor(needs *policy.Requirement, admitted func(*fiber.Ctx, *request.Record)) fiber.Handler {
 	guard := &policy.Route{Auth: configs.ProxyAuthRequired}
 	if needs != nil {
 		guard = &policy.Route{Auth: policy.AuthRequirement, Requirement: needs}
 	}
-	return (&checkpoint{Gateway: e, guard: guard, admitted: admitted}).handleAsGuard
+	return (&checkpoint{Handlers: e, guard: guard, admitted: admitted}).handleAsGuard
 }
 
 // checkpoint is a place in the host's chain of handlers at which requests are checked. The first one that a request
 // reaches admits and counts it. Later ones can only refuse it.
 type checkpoint struct {
-	Gateway
+	Handlers
 
 	guard    *policy.Route // the auth that a guard adds to the route's; nil for Protect
 	admitted func(*fiber.Ctx, *request.Record)
@@ -134,7 +134,7 @@ type guardedRequest struct {
 	checked routing.Request      // the host's latest reading of the request that is known to be no stricter
 	body    *checkedBody         // nil unless the gateway watches a streamed request body
 
-	isCounted  bool      // true while Embedded.Close has to wait for the request
+	isCounted  bool      // true while Handlers.Close has to wait for the request
 	isUnbilled bool      // true while the usage meter knows that the request's bill is pending
 	isTimedOut bool      // true if fasthttp abandoned the request
 	isRunning  bool      // true while the handlers after the first checkpoint are running

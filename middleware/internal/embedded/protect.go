@@ -19,7 +19,7 @@ var errMounted = errors.New("gateway: an app that is mounted can't use Protect, 
 // only during the callback.
 //
 // Protect panics if app already has a route, which would stay open, or if app is ever mounted.
-func (e Gateway) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Record)) {
+func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Record)) {
 	if app.MountPath() != "" {
 		panic(errMounted)
 	}
@@ -30,7 +30,7 @@ func (e Gateway) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Reco
 			"and give public paths 'auth: off' in the policy", route.Path))
 	}
 
-	p := &protector{check: &checkpoint{Gateway: e, admitted: admitted}, own: e.newEndpoints()}
+	p := &protector{check: &checkpoint{Handlers: e, admitted: admitted}, own: e.newEndpoints()}
 
 	// One middleware isn't enough. Later ones can change the path or method, and if an earlier one changes the path,
 	// Fiber may skip this one. So each later handler gets its own check, once all of them are known.

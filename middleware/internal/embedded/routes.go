@@ -17,7 +17,7 @@ type hostRoutes struct {
 }
 
 // routes returns the routes of the current policy.
-func (e Gateway) routes() *hostRoutes {
+func (e Handlers) routes() *hostRoutes {
 	if routes := e.shared.routes.Load(); routes != nil && routes.policy == e.Locks.Policy() {
 		return routes
 	}

@@ -202,7 +202,7 @@ func (h *hostStreams) remove(s *hostStream) {
 }
 
 // endStreams ends the host's open streams, releases their permits and audits them.
-func (e Gateway) endStreams() {
+func (e Handlers) endStreams() {
 	streams := &e.shared.streams
 	streams.mu.Lock()
 	open := slices.Collect(maps.Keys(streams.open))

@@ -28,9 +28,9 @@ func parseJob(c *fiber.Ctx, command *lockcore.Command) (job request.JobRequest, 
 	header := &c.Request().Header
 	switch command.Op { //nolint:exhaustive // other operations ignore the headers
 	case lockcore.Acquire:
-		job.JobHeader, err = parseJobHeader(header.PeekAll(request.HeaderJob), jobStart)
+		job.JobHeader, err = parseJobHeader(header.PeekAll(protocol.HeaderJob), jobStart)
 	case lockcore.Release:
-		job.JobHeader, err = parseJobHeader(header.PeekAll(request.HeaderJob), jobSucceeded, jobFailed)
+		job.JobHeader, err = parseJobHeader(header.PeekAll(protocol.HeaderJob), jobSucceeded, jobFailed)
 	}
 
 	switch {
@@ -47,18 +47,18 @@ func parseJob(c *fiber.Ctx, command *lockcore.Command) (job request.JobRequest, 
 	}
 
 	if job.Event == jobFailed {
-		job.Reason = jobReason(header.Peek(request.HeaderJobReason), lockTokens(header, command.Op))
+		job.Reason = jobReason(header.Peek(protocol.HeaderJobReason), lockTokens(header, command.Op))
 	}
 	command.Job = lockcore.Job{Marked: job.Event != jobFailed, Period: job.Period, Ago: job.Ago}
 	return job, nil
 }
 
 // lockTokens returns the values of the lock token header. A release that reports a job result may send the token in
-// HeaderJobToken instead.
+// protocol.HeaderJobToken instead.
 func lockTokens(header *fasthttp.RequestHeader, op lockcore.Op) [][]byte {
 	values := header.PeekAll(protocol.HeaderLockToken)
-	if len(values) == 0 && op == lockcore.Release && len(header.Peek(request.HeaderJob)) > 0 {
-		return header.PeekAll(request.HeaderJobToken)
+	if len(values) == 0 && op == lockcore.Release && len(header.Peek(protocol.HeaderJob)) > 0 {
+		return header.PeekAll(protocol.HeaderJobToken)
 	}
 	return values
 }
@@ -96,7 +96,7 @@ func (l Locks) reportJob(c *fasthttp.RequestCtx, project uuid.UUID, command lock
 	}
 
 	if r.Job.Event == jobSucceeded && d.Mark.Held() {
-		request.SetHeader(c, request.HeaderJobRecorded, protocol.Timestamp(d.Mark.AcquiredAt))
+		request.SetHeader(c, protocol.HeaderJobRecorded, protocol.Timestamp(d.Mark.AcquiredAt))
 	}
 	if d.Mark.Verdict == lockcore.Granted { // this request wrote the mark, so its header gives the exact period
 		news.Period = r.Job.Period

@@ -102,7 +102,7 @@ func TestJob_ValidatesRequests(t *testing.T) {
 		"an invalid worker":          {op: lockcore.Release, job: success, holder: "é", problem: protocol.HeaderHolder},
 	} {
 		req := app.AcquireCtx(&fasthttp.RequestCtx{})
-		for header, value := range map[string]string{request.HeaderJob: c.job, protocol.HeaderHolder: c.holder, request.HeaderJobReason: "exit code 3"} {
+		for header, value := range map[string]string{protocol.HeaderJob: c.job, protocol.HeaderHolder: c.holder, protocol.HeaderJobReason: "exit code 3"} {
 			if value != "" {
 				req.Request().Header.Set(header, value)
 			}
@@ -125,13 +125,13 @@ func TestJobToken_IsUsedOnlyForReportsWithoutALockToken(t *testing.T) {
 		headers []string // sent in addition to the job token; each header's value is its own name
 		want    string
 	}{
-		{lockcore.Release, []string{request.HeaderJob}, request.HeaderJobToken},
-		{lockcore.Release, []string{request.HeaderJob, protocol.HeaderLockToken}, protocol.HeaderLockToken},
+		{lockcore.Release, []string{protocol.HeaderJob}, protocol.HeaderJobToken},
+		{lockcore.Release, []string{protocol.HeaderJob, protocol.HeaderLockToken}, protocol.HeaderLockToken},
 		{lockcore.Release, nil, ""},
-		{lockcore.Acquire, []string{request.HeaderJob}, ""},
+		{lockcore.Acquire, []string{protocol.HeaderJob}, ""},
 	} {
 		var header fasthttp.RequestHeader
-		for _, name := range append(c.headers, request.HeaderJobToken) {
+		for _, name := range append(c.headers, protocol.HeaderJobToken) {
 			header.Set(name, name)
 		}
 		if got := string(bytes.Join(lockTokens(&header, c.op), nil)); got != c.want {
@@ -242,7 +242,7 @@ func TestJob_WatcherGetsTheLeaseOnlyIfThereIsNoMark(t *testing.T) {
 	} {
 		watcher := &lastNews{}
 		req := &fasthttp.RequestCtx{}
-		req.SetUserValue(request.RecordKey{}, &request.Record{Event: audit.Event{Owner: "0123456789abcdef"}, Job: request.JobRequest{JobHeader: request.JobHeader{Event: jobStart}}})
+		request.SetRecord(req, &request.Record{Event: audit.Event{Owner: "0123456789abcdef"}, Job: request.JobRequest{JobHeader: request.JobHeader{Event: jobStart}}})
 		lease := lockcore.Result{Verdict: c.verdict, Holder: "cron-1", AcquiredAt: acquired, ExpiresAt: expiry}
 		d := store.Decision{At: acquired, Lease: lease, Mark: c.mark}
 		if c.verdict == lockcore.Extended {
@@ -272,7 +272,7 @@ func TestJob_EndedRunIsReportedOnce(t *testing.T) {
 	} {
 		r := &request.Record{Job: request.JobRequest{JobHeader: request.JobHeader{Event: c.event, Started: now.Add(-c.took)}}}
 		req := &fasthttp.RequestCtx{}
-		req.SetUserValue(request.RecordKey{}, r)
+		request.SetRecord(req, r)
 		command := lockcore.Command{Op: lockcore.Release, Key: "job"}
 		nameWorker(&r.Job, &command, "cron-1")
 
@@ -280,7 +280,7 @@ func TestJob_EndedRunIsReportedOnce(t *testing.T) {
 		stored := lockcore.Result{Verdict: c.mark, Holder: command.Holder, AcquiredAt: now, ExpiresAt: now.Add(time.Hour)}
 		Locks{Jobs: news}.reportJob(req, uuid.New(), command, store.Decision{At: now, Mark: stored})
 
-		isConfirmed := len(req.Response.Header.Peek(request.HeaderJobRecorded)) > 0
+		isConfirmed := len(req.Response.Header.Peek(protocol.HeaderJobRecorded)) > 0
 		got := fmt.Sprintf("%s ran for %v; audited as %q; confirmed: %t", news.Worker, news.EndedAt.Sub(news.StartedAt), r.JobResult, isConfirmed)
 		if got != c.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", name, got, c.want)
@@ -298,9 +298,9 @@ func TestJob_IsNotConfirmedIfTheStoreIgnoresIt(t *testing.T) {
 		req := httptest.NewRequestWithContext(t.Context(), method, "/locks/job/lease", strings.NewReader(`{"ttl_seconds":30}`))
 		req.Header.Set("Authorization", "Bearer "+f.Key)
 		req.Header.Set(protocol.HeaderLockToken, requesttest.LockTokenText)
-		req.Header.Set(request.HeaderJob, jobStart)
+		req.Header.Set(protocol.HeaderJob, jobStart)
 		if method == http.MethodDelete {
-			req.Header.Set(request.HeaderJob, "succeeded; period=60; started=2026-12-17T02:00:04Z")
+			req.Header.Set(protocol.HeaderJob, "succeeded; period=60; started=2026-12-17T02:00:04Z")
 		}
 		response, err := f.App.Test(req, -1)
 		if err != nil {
@@ -308,7 +308,7 @@ func TestJob_IsNotConfirmedIfTheStoreIgnoresIt(t *testing.T) {
 		}
 		body, _ := io.ReadAll(response.Body)
 		_ = response.Body.Close()
-		confirmed := strings.Contains(string(body), `"job"`) || response.Header.Get(request.HeaderJobRecorded) != ""
+		confirmed := strings.Contains(string(body), `"job"`) || response.Header.Get(protocol.HeaderJobRecorded) != ""
 		if response.StatusCode > 299 || confirmed || !f.store.Commands[0].Job.Marked {
 			t.Errorf("%s: got %d %v %s, want an unconfirmed success and a store command with Job.Marked", method, response.StatusCode, response.Header, body)
 		}

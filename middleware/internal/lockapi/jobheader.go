@@ -9,11 +9,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
-// Job events, sent as the first word of HeaderJob.
+// Job events, sent as the first word of protocol.HeaderJob.
 const (
 	jobStart     = "start"
 	jobSucceeded = "succeeded"
@@ -23,7 +24,7 @@ const (
 // maxAgo is the maximum time between the end of a run and its report.
 const maxAgo = 24 * time.Hour
 
-// maxReason is how many characters of HeaderJobReason are kept.
+// maxReason is how many characters of protocol.HeaderJobReason are kept.
 const maxReason = 64
 
 // jobReason truncates a failure reason, replaces unprintable characters, and masks credentials and the request's lock
@@ -42,7 +43,7 @@ func jobReason(value []byte, lockTokens [][]byte) string {
 	}, strings.Clone(reason[:min(len(reason), maxReason)]))
 }
 
-// parseJobHeader parses HeaderJob, which must start with one of the given events.
+// parseJobHeader parses protocol.HeaderJob, which must start with one of the given events.
 func parseJobHeader(values [][]byte, events ...string) (h request.JobHeader, err error) {
 	if len(values) == 0 {
 		return h, nil
@@ -134,5 +135,5 @@ func (p jobParameters) takeTime(name string) (time.Time, error) {
 }
 
 func invalidJob(rule string) error {
-	return request.Invalid("The " + request.HeaderJob + " header must " + rule + ".")
+	return request.Invalid("The " + protocol.HeaderJob + " header must " + rule + ".")
 }

@@ -25,7 +25,6 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
-	"github.com/project-locks/gateway/middleware/internal/request"
 	"github.com/project-locks/gateway/middleware/internal/requesttest"
 	"github.com/project-locks/gateway/middleware/internal/server"
 	"github.com/project-locks/gateway/ratelimit"
@@ -135,7 +134,7 @@ func (w *waitingTest) send(conn net.Conn, method string, token uuid.UUID, prefer
 		header.Set("Prefer", prefer)
 	}
 	if w.job != "" {
-		header.Set(request.HeaderJob, w.job)
+		header.Set(protocol.HeaderJob, w.job)
 	}
 	if method != "DELETE" {
 		body := cmp.Or(w.body, fmt.Sprintf(`{"ttl_seconds": %d}`, w.ttl))

@@ -15,6 +15,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/middleware/internal/request"
+	"github.com/project-locks/gateway/middleware/internal/requesttest"
 	"github.com/project-locks/gateway/middleware/internal/server"
 )
 
@@ -33,7 +34,7 @@ func startStrictGateway(t *testing.T) *strictGateway {
 	g.key = "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: g.project, KeyID: "k"})
 
 	// Serve the same proxy from a second app that uses the strict log.
-	g.audit = newKeptAudit(g.log, request.AuditConfig{Strict: true, Logger: slog.New(slog.DiscardHandler)})
+	g.audit = requesttest.NewKeptAudit(g.log, request.AuditConfig{Strict: true, Logger: slog.New(slog.DiscardHandler)})
 	app := server.NewApp(server.Observer{Audit: g.audit.Audit}, g.proxy.Handle)
 	listener := listen(t)
 	g.addr = listener.Addr().String()

@@ -1,10 +1,5 @@
 // Package proxy forwards requests to the API behind the gateway.
 //
-// Applications don't need to import it. To run a forwarding gateway from Go, call
-// [github.com/project-locks/gateway.Gateway.Serve]. The names here are exported for the gateway's other packages.
-//
-// # Reading the source
-//
 // To follow a request, start at [Proxy.Handle].
 //
 // A forwarded request and its response are called an exchange. The proxy routes and admits the request, builds and

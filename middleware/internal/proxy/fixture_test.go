@@ -30,6 +30,7 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/admission"
 	"github.com/project-locks/gateway/middleware/internal/proxy"
 	"github.com/project-locks/gateway/middleware/internal/request"
+	"github.com/project-locks/gateway/middleware/internal/requesttest"
 	"github.com/project-locks/gateway/middleware/internal/server"
 	"github.com/project-locks/gateway/ratelimit"
 )
@@ -48,8 +49,8 @@ type gateway struct {
 	app   *fiber.App
 	proxy *proxy.Proxy
 	store *stubStore
-	log   *testkit.Log // the service log's lines about single requests
-	audit keptAudit    // zero unless AuditForwarded is set
+	log   *testkit.Log          // the service log's lines about single requests
+	audit requesttest.KeptAudit // zero unless AuditForwarded is set
 
 	verifier *auth.Verifier
 	issuers  *auth.Issuers
@@ -93,7 +94,7 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 		Store: g.store, StoreTimeout: testTimeout, Refusals: telemetry.NewRefusals(time.Now),
 	}, nil)
 	if settings.AuditForwarded != "" {
-		g.audit = newKeptAudit(io.Discard, request.AuditConfig{Forwarded: settings.AuditForwarded})
+		g.audit = requesttest.NewKeptAudit(io.Discard, request.AuditConfig{Forwarded: settings.AuditForwarded})
 		t.Cleanup(func() { _ = g.audit.Close(context.Background()) })
 	}
 	g.log = &testkit.Log{}

@@ -173,7 +173,7 @@ func TestRoutes_HostIsRewrittenPerInstance(t *testing.T) {
 
 func TestRoutes_AllowlistExampleInManualWorks(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../docs/edge.md")
+	page, err := os.ReadFile("../../../docs/edge.md")
 	if err != nil {
 		t.Fatal(err)
 	}

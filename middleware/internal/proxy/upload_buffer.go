@@ -43,7 +43,7 @@ func (p *Proxy) checkBufferSpace(c *fasthttp.RequestCtx, r *request.Record, rout
 	return p.bufferProblem(p.spool.CheckLength(apicall.BodyOwner(r), int64(header.ContentLength())), 0)
 }
 
-// bufferProblem is like [middleware.BufferProblem], but also notes a failing temporary file for the gateway's status.
+// bufferProblem is like [apicall.BufferProblem], but also notes a failing temporary file for the gateway's status.
 func (p *Proxy) bufferProblem(err error, elapsed time.Duration) error {
 	if errors.Is(err, spool.ErrUnusable) {
 		p.tempFileFailure.Note()

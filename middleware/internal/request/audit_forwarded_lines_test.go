@@ -36,7 +36,7 @@ func TestAudit_SummarizesAnonymousFloodsOnlyInTheHistory(t *testing.T) {
 		r.Operation = audit.Forward
 		r.Client = "203.0.113.7"
 		c := &fasthttp.RequestCtx{}
-		c.SetUserValue(request.RecordKey{}, r)
+		request.SetRecord(c, r)
 
 		for range sent {
 			a.Write(c, r)

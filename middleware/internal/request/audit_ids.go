@@ -25,7 +25,7 @@ const (
 )
 
 // tokenHeaders lists the headers that can carry a lock token.
-var tokenHeaders = [...]string{protocol.HeaderLockToken, HeaderJobToken}
+var tokenHeaders = [...]string{protocol.HeaderLockToken, protocol.HeaderJobToken}
 
 // externalIDs holds the ids that other systems assigned to a request. They may contain secrets, so log them only
 // through addIDs, which masks them.

@@ -58,14 +58,14 @@ func TestAudit_RecordsCorrelationIDsWithoutSecrets(t *testing.T) {
 		"credentials":            {request: long + jwt, response: "u-" + adoptedKey, isFromProxy: true, want: long + "[token]||u-[token]|"},
 		"an unchecked bearer":    {request: "c-" + unchecked, response: "u-" + unchecked, want: "|c-[token]|u-[token]|"},
 		"the lock token":         {request: long + token, response: traceID, traceparent: traceparent, tokenHeader: protocol.HeaderLockToken, want: "|||"},
-		"the job token":          {request: "try-1-" + traceID, response: "u", isFromProxy: true, tokenHeader: request.HeaderJobToken, want: "||u|"},
+		"the job token":          {request: "try-1-" + traceID, response: "u", isFromProxy: true, tokenHeader: protocol.HeaderJobToken, want: "||u|"},
 	} {
 		r := &request.Record{Event: audit.Event{RequestID: own, Operation: audit.Forward, Status: http.StatusBadGateway}, Span: test.span}
 		r.ExternalIDs.IsFromProxy = test.isFromProxy
 		r.SentCredential = []byte(adoptedKey)
 
 		c := &fasthttp.RequestCtx{}
-		c.SetUserValue(request.RecordKey{}, r)
+		request.SetRecord(c, r)
 		c.Request.Header.Set("X-Request-Id", test.request)
 		if test.added != "" {
 			c.Request.Header.Add("X-Request-Id", test.added)
@@ -116,7 +116,7 @@ func TestAudit_LogsEveryUpstreamErrorForCustomers(t *testing.T) {
 		r := &request.Record{Event: audit.Event{RequestID: "id", Operation: audit.Forward, Status: http.StatusUnprocessableEntity}}
 		r.Caller.Kind = kind
 		c := &fasthttp.RequestCtx{}
-		c.SetUserValue(request.RecordKey{}, r)
+		request.SetRecord(c, r)
 
 		var out testkit.Log
 		a := requesttest.NewKeptAudit(&out, request.AuditConfig{Forwarded: configs.AuditErrors})

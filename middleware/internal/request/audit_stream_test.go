@@ -30,7 +30,7 @@ func endStreams(t *testing.T, setting string, count int, like *Record, end strea
 		r.Client = "203.0.113.7"
 		r.Audit = a
 		c := &fasthttp.RequestCtx{}
-		c.SetUserValue(RecordKey{}, &r)
+		SetRecord(c, &r)
 
 		a.Write(c, &r)
 		r.Account.Charged = credits

@@ -276,7 +276,7 @@ func TestStrict_SelectsLinesForCustomersAndUnauthenticatedClients(t *testing.T) 
 					r.Client = "203.0.113.7"
 					r.StrictAudit = a.Audit
 					req := &fasthttp.RequestCtx{}
-					req.SetUserValue(request.RecordKey{}, &r)
+					request.SetRecord(req, &r)
 
 					if _, err := r.WriteFirstLine(req); err != nil {
 						t.Fatal(err)

@@ -18,21 +18,7 @@ type JobBody struct {
 	Unwatched bool   `json:"unwatched,omitempty"`
 }
 
-// Headers for scheduled jobs.
-const (
-	HeaderJob         = "X-Volcano-Job"
-	HeaderJobRecorded = "X-Volcano-Job-Recorded"
-
-	// HeaderJobReason explains why a run failed.
-	HeaderJobReason = "X-Volcano-Job-Reason"
-
-	// HeaderJobToken carries the lock token, in place of HeaderLockToken, in a release that reports a success. It's
-	// accepted only for the clients of 0.27.0, whose success reports would otherwise get 400. Delete it after 0.28.0,
-	// along with its uses in lockTokens and audit_ids.go.
-	HeaderJobToken = "X-Volcano-Job-Token" //nolint:gosec // a header name, not a secret
-)
-
-// JobHeader is a parsed HeaderJob, such as "succeeded; period=43200; started=2026-12-17T02:00:04.120Z; ago=0.002".
+// JobHeader is a parsed protocol.HeaderJob, such as "succeeded; period=43200; started=2026-12-17T02:00:04.120Z; ago=0.002".
 type JobHeader struct {
 	Event                string // empty if the header is absent
 	Period, Ago, Overdue time.Duration

@@ -35,6 +35,7 @@ func (r *Record) Report() {
 	}
 }
 
+// Labels returns the labels under which the request is counted and traced.
 func (r *Record) Labels() telemetry.RequestLabels {
 	labels := telemetry.RequestLabels{Operation: r.Operation, Status: r.Status, Code: r.Code}
 	if r.Code == "" {

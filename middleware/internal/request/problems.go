@@ -23,9 +23,6 @@ import (
 )
 
 // Problem is the error sent to the client. Its JSON is the response body.
-//
-// Only the gateway's own handlers turn a Problem into a response. In your handlers and filters, return a [fiber.Error]
-// instead, because by default any other error results in a 500.
 type Problem struct {
 	Status int    `json:"-"`
 	Text   string `json:"error"` // human-readable explanation; never quotes a credential
@@ -54,17 +51,17 @@ type Problem struct {
 func (p *Problem) Error() string { return p.Text }
 func (p *Problem) Unwrap() error { return p.Cause }
 
-// Invalid returns a [Problem] with status 400 and the given text. In your own handlers, return a [fiber.Error] instead.
+// Invalid returns a [Problem] with status 400 and the given text.
 func Invalid(text string) *Problem {
 	return &Problem{Status: fiber.StatusBadRequest, Code: protocol.CodeInvalidRequest, Text: text}
 }
 
-// Unauthorized returns a [Problem] with status 401 and the given text. In your own handlers, return a [fiber.Error] instead.
+// Unauthorized returns a [Problem] with status 401 and the given text.
 func Unauthorized(text string) *Problem {
 	return &Problem{Status: fiber.StatusUnauthorized, Code: protocol.CodeUnauthorized, Text: text}
 }
 
-// Forbidden returns a [Problem] with status 403 and the given text. In your own handlers, return a [fiber.Error] instead.
+// Forbidden returns a [Problem] with status 403 and the given text.
 func Forbidden(text string) *Problem {
 	return &Problem{Status: fiber.StatusForbidden, Code: protocol.CodeForbidden, Text: text}
 }
@@ -105,6 +102,7 @@ var ProblemByStatus = map[int]Problem{
 	fiber.StatusRequestHeaderFieldsTooLarge: *HeadersTooLarge(protocol.MaxHeader),
 }
 
+// HeadersTooLarge returns the 431 error for a request head of more than limit bytes.
 func HeadersTooLarge(limit int) *Problem {
 	return &Problem{
 		Status: fiber.StatusRequestHeaderFieldsTooLarge, Code: protocol.CodeHeadersTooLarge,

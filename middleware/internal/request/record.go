@@ -70,7 +70,7 @@ type Record struct {
 	userAgent   []byte      // aliases the request; may contain secrets, so log it only through agentOf
 
 	// Malformed requests.
-	FramingErr  error // why another server could parse the request differently; see inspect
+	FramingErr  error // why another server could parse the request differently; see Inspect
 	InvalidID   bool  // the client sent an invalid request id
 	IsUnmatched bool  // true if the path is below /locks but matches no endpoint
 
@@ -135,13 +135,23 @@ func (r *Record) addCommonFields(e *audit.Event) {
 	e.Issuer = r.Issuer
 }
 
-var RecordPool = sync.Pool{New: func() any { return new(Record) }}
+var recordPool = sync.Pool{New: func() any { return new(Record) }}
 
-type RecordKey struct{}
+type recordKey struct{}
+
+// NewRecord returns an empty record for a request. fasthttp closes it when the request is over.
+func NewRecord(c *fasthttp.RequestCtx) *Record {
+	r := recordPool.Get().(*Record) //nolint:errcheck,forcetypeassert // the pool has nothing else
+	SetRecord(c, r)
+	return r
+}
+
+// SetRecord makes r the record of a request.
+func SetRecord(c *fasthttp.RequestCtx, r *Record) { c.SetUserValue(recordKey{}, r) }
 
 // RecordOf returns the record of a request that came through the Observer.
 func RecordOf(c *fasthttp.RequestCtx) *Record {
-	r, _ := c.UserValue(RecordKey{}).(*Record)
+	r, _ := c.UserValue(recordKey{}).(*Record)
 	return r
 }
 
@@ -174,6 +184,7 @@ func newRequestID() string {
 	return id.String()
 }
 
+// SetLock records the operation and the lock key as the client sent it.
 func (r *Record) SetLock(operation, rawKey string) {
 	r.Operation = operation
 
@@ -185,6 +196,7 @@ func (r *Record) SetLock(operation, rawKey string) {
 	r.LockKey = strings.Clone(rawKey[:min(len(rawKey), protocol.MaxKey)])
 }
 
+// SetPrincipal records the owner of the request's credential.
 func (r *Record) SetPrincipal(p auth.Principal) {
 	r.CredentialKind = string(p.Kind)
 	r.KeyID = p.KeyID
@@ -199,6 +211,7 @@ func (r *Record) SetPrincipal(p auth.Principal) {
 // hasAnonKey reports whether the request's credential is an anon key, even a refused one.
 func (r *Record) hasAnonKey() bool { return r.CredentialKind == string(auth.Anon) }
 
+// SetCommand records the parsed lock command.
 func (r *Record) SetCommand(c lockcore.Command) {
 	if c.Key != "" {
 		r.LockKey = c.Key
@@ -244,8 +257,10 @@ func (r *Record) ClearLease() {
 	r.AcquiredAt = ""
 }
 
+// IsHostStopping reports whether the app that embeds the gateway is shutting down.
 func (r *Record) IsHostStopping() bool { return IsClosed(r.HostStopping) }
 
+// IsClosed reports whether done is closed. A nil channel never is.
 func IsClosed(done <-chan struct{}) bool {
 	select {
 	case <-done:
@@ -272,6 +287,6 @@ func (r *Record) Close() error {
 	}
 
 	*r = Record{}
-	RecordPool.Put(r)
+	recordPool.Put(r)
 	return nil
 }

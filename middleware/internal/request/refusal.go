@@ -77,6 +77,7 @@ func (r *Record) SetProblem(p *Problem) {
 // maxAuditedReason is the maximum length, in bytes, of a hook-supplied reason in an audit event.
 const maxAuditedReason = 256
 
+// CodeOf returns the error code for a request that a hook ended.
 func CodeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, protocol.CodeInternal) }
 
 // SetHookError records that a hook ended the request.

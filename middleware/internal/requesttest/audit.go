@@ -13,6 +13,7 @@ type KeptAudit struct {
 	Archive *auditlog.Archive
 }
 
+// NewKeptAudit returns an audit log that writes to out.
 func NewKeptAudit(out io.Writer, config request.AuditConfig) KeptAudit {
 	archive := auditlog.InMemory()
 	config.Keep = archive.Add

@@ -18,10 +18,11 @@ func RequestFrom(from string, r *request.Record) *fasthttp.RequestCtx {
 	c := &fasthttp.RequestCtx{}
 	c.SetRemoteAddr(&net.TCPAddr{IP: net.ParseIP(peer)})
 	c.Request.Header.Set("X-Forwarded-For", forwardedFor)
-	c.SetUserValue(request.RecordKey{}, r)
+	request.SetRecord(c, r)
 	return c
 }
 
+// Pipe returns a connection whose client sends nothing.
 func Pipe() net.Conn {
 	conn, _ := net.Pipe()
 	return conn
@@ -44,13 +45,16 @@ type ClosableConn struct {
 	Socket *ClosableSocket
 }
 
+// SyscallConn implements syscall.Conn.
 func (c ClosableConn) SyscallConn() (syscall.RawConn, error) { return c.Socket, nil }
 
+// ClosableSocket is a ClosableConn's socket.
 type ClosableSocket struct {
 	syscall.RawConn
 	Closed atomic.Bool // by the client
 }
 
+// Control fails once the client has closed the connection.
 func (s *ClosableSocket) Control(func(uintptr)) error {
 	if s.Closed.Load() {
 		return net.ErrClosed

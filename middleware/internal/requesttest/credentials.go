@@ -8,10 +8,13 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-var Secret = bytes.Repeat([]byte("s"), 32) // signs the keys
+// Secret signs the tests' keys.
+var Secret = bytes.Repeat([]byte("s"), 32)
 
+// LockTokenText is a valid lock token.
 const LockTokenText = "6ba7b810-9dad-41d1-80b4-00c04fd430c8"
 
+// Mint returns a key that was issued just now.
 func Mint(t *testing.T, secret []byte, grant auth.Grant) string {
 	t.Helper()
 	grant.IssuedAt = time.Now()

@@ -8,6 +8,7 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
+// WantIDs checks a response's X-Request-Id and Request-Id headers.
 func WantIDs(t *testing.T, h *fasthttp.ResponseHeader, withX, withoutX string) {
 	t.Helper()
 	var got [2]string // a repeated header shows as a longer value

@@ -24,6 +24,7 @@ func Listen(t *testing.T, app *fiber.App, config *tls.Config) (address string) {
 	return ListenWithLimit(t, app, config, 100)
 }
 
+// ListenWithLimit is like Listen, with a limit on connections.
 func ListenWithLimit(t *testing.T, app *fiber.App, config *tls.Config, connections int) (address string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")

@@ -30,6 +30,7 @@ type Stub struct {
 	Commands []lockcore.Command
 }
 
+// Decide implements store.Store.
 func (s *Stub) Decide(_ context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	s.mu.Lock()
 	s.Commands = append(s.Commands, command)
@@ -41,8 +42,12 @@ func (s *Stub) Decide(_ context.Context, charge ratelimit.Charge, command lockco
 	}
 	return d, err
 }
+
+// Ping implements store.Store.
 func (s *Stub) Ping(context.Context) error { return nil }
-func (s *Stub) Close() error               { return nil }
+
+// Close implements store.Store.
+func (s *Stub) Close() error { return nil }
 
 // Released returns the store's decision for a successful force release.
 func Released() (store.Decision, error) {

@@ -118,7 +118,7 @@ func (o Observer) refuseMalformed(c *fasthttp.RequestCtx, err error) {
 func (o Observer) newRecord(c *fasthttp.RequestCtx, has request.Headers) *request.Record {
 	o.DropUntrusted(c)
 
-	r := request.RecordPool.Get().(*request.Record) //nolint:errcheck,forcetypeassert // the pool has nothing else
+	r := request.NewRecord(c)
 	r.Time = time.Now()
 	r.Method = method(c)
 	r.Has = has
@@ -127,7 +127,6 @@ func (o Observer) newRecord(c *fasthttp.RequestCtx, has request.Headers) *reques
 	r.Log = cmp.Or(o.Logger, slog.Default())
 	r.SetRequestID(&c.Request.Header)
 
-	c.SetUserValue(request.RecordKey{}, r)
 	request.SetHeader(c, protocol.HeaderRequestID, r.RequestID)
 	return r
 }
