@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/quota/pricing"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
+	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
@@ -23,8 +24,8 @@ type Price struct {
 	sum              costrule.Sum  // parsed form of Price.Field
 	foundTerms       atomic.Uint32 // bitmask of the terms in sum that any response has contained; see pricing.Search.FoundTerms
 
-	mu       sync.Mutex
-	warnedIn map[string]int64 // time that each warning was last logged, in minutes since the Unix epoch
+	mu     sync.Mutex
+	warned map[string]*wait.LastTime // when each warning was last logged
 }
 
 // NewPrice returns nil for a route whose requests are free.
@@ -39,7 +40,7 @@ func NewPrice(r *routing.Route) *Price {
 		route:            r.Prefix,
 		normalizedHeader: string(clientconn.NormalizeHeader(nil, []byte(r.CostHeader))),
 		sum:              sum,
-		warnedIn:         map[string]int64{},
+		warned:           map[string]*wait.LastTime{},
 	}
 }
 
@@ -102,8 +103,8 @@ func (p *Price) isWarningDue(warning string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	minute := time.Now().Unix() / 60
-	isDue := p.warnedIn[warning] != minute
-	p.warnedIn[warning] = minute
-	return isDue
+	if p.warned[warning] == nil {
+		p.warned[warning] = new(wait.LastTime)
+	}
+	return p.warned[warning].OncePer(time.Minute)
 }

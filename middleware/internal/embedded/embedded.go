@@ -14,6 +14,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 	"github.com/project-locks/gateway/internal/transport/spool"
+	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/middleware/internal/lockapi"
 	"github.com/project-locks/gateway/middleware/internal/request"
 	"github.com/project-locks/gateway/middleware/internal/server"
@@ -40,8 +41,8 @@ type hostState struct {
 	streams   hostStreams
 	spool     *spool.Spool
 
-	inspected       oncePerApp   // see warnAboutGaps
-	rewriteWarnedIn atomic.Int64 // see warnAboutRewrite; in minutes since the Unix epoch
+	inspected      oncePerApp    // see warnAboutGaps
+	rewriteWarning wait.LastTime // throttles warnAboutRewrite
 }
 
 // New returns Handlers whose routes take their defaults from settings.

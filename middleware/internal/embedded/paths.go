@@ -81,8 +81,7 @@ func (g *guardedRequest) follow(host *fiber.Ctx) error {
 
 // warnAboutRewrite logs at most one refusal per minute, because any client can cause one.
 func (g *guardedRequest) warnAboutRewrite(host *fiber.Ctx, target *routing.Route) {
-	minute := time.Now().Unix() / 60
-	if g.first.shared.rewriteWarnedIn.Swap(minute) == minute {
+	if !g.first.shared.rewriteWarning.OncePer(time.Minute) {
 		return
 	}
 
