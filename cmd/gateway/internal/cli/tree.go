@@ -14,12 +14,13 @@ const programName = "gateway"
 // tree builds the cobra commands. It's called for each command line, because a tree holds the values of its flags.
 func (p Program) tree(env *Env) *cobra.Command {
 	root := &cobra.Command{
-		Use:               programName,
-		Short:             "reverse proxy with distributed locks and rate limits",
-		Args:              p.checkArguments,
-		SilenceErrors:     true,
-		SilenceUsage:      true,
-		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+		Use:                   programName + " COMMAND",
+		DisableFlagsInUseLine: true,
+		Short:                 "reverse proxy with distributed locks and rate limits",
+		Args:                  p.checkArguments,
+		SilenceErrors:         true,
+		SilenceUsage:          true,
+		CompletionOptions:     cobra.CompletionOptions{DisableDefaultCmd: true},
 		RunE: func(*cobra.Command, []string) error {
 			fmt.Fprint(env.Stderr, p.overview())
 			return ErrUsage
@@ -46,9 +47,10 @@ func (p Program) group(root *cobra.Command, name string, env *Env) *cobra.Comman
 	}
 
 	group := &cobra.Command{
-		Use:   name + " COMMAND",
-		Short: "the " + name + " commands",
-		Args:  p.checkArguments,
+		Use:                   name + " COMMAND",
+		Short:                 "the " + name + " commands",
+		Args:                  p.checkArguments,
+		DisableFlagsInUseLine: true,
 		RunE: func(cmd *cobra.Command, _ []string) error { // by default, cobra would exit with 0
 			fmt.Fprint(env.Stderr, p.choices(cmd))
 			return ErrUsage
