@@ -13,6 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
+// These errors refuse a request that another server could parse differently.
 var (
 	errVersion  = Invalid("The HTTP version must be 1.1 or 1.0.")
 	errTarget   = Invalid("The request target must be a path, without a scheme or host.")
