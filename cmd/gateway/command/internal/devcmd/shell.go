@@ -4,8 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/moby/sys/atomicwriter"
-
+	"github.com/project-locks/gateway/cmd/gateway/command/internal/privatefile"
 	"github.com/project-locks/gateway/internal/text/shell"
 )
 
@@ -62,5 +61,5 @@ func (e devEnv) write(data, system string) (usage string, err error) {
 func (e devEnv) writeFor(s devShell, data string) (usage string, err error) {
 	path := filepath.Join(data, s.file)
 	script := fmt.Appendf(nil, s.script, s.quote(e.url), s.quote(e.key), s.quote(e.admin), s.quote(e.programFolder))
-	return fmt.Sprintf(s.usage, s.quote(path), s.quote(e.programName)), atomicwriter.WriteFile(path, script, 0o600)
+	return fmt.Sprintf(s.usage, s.quote(path), s.quote(e.programName)), privatefile.Write(path, script)
 }

@@ -13,9 +13,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/moby/sys/atomicwriter"
-
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/command/internal/privatefile"
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/storage/disk"
@@ -75,7 +74,7 @@ func Write(path string, lease locks.Detached) error {
 		return err
 	}
 
-	if err := atomicwriter.WriteFile(path, append(text, '\n'), 0o600); err != nil {
+	if err := privatefile.Write(path, append(text, '\n')); err != nil {
 		return fmt.Errorf("can't save the lease to %s: %w", path, err)
 	}
 
