@@ -16,7 +16,7 @@ import (
 type Arguments struct {
 	Required []string // names of the mandatory arguments, for error messages
 	Optional int      // maximum number of additional arguments
-	Command  bool     // whether the words after "--" are another program's command line, rather than arguments
+	Command  bool     // whether the words after "--" are another program's command line rather than arguments
 
 	// Trim removes the spaces around each argument. An empty argument is then an error, because it usually comes from
 	// an unset shell variable.
@@ -106,7 +106,7 @@ func (p Program) checkUnexpected(cmd *cobra.Command) error {
 	switch {
 	case len(args)-len(takes.Required) <= takes.Optional:
 		return nil
-	case cmd.HasSubCommands() && !hasOwnFlags:
+	case cmd.HasSubCommands() && !hasOwnFlags && cmd.Flags().ArgsLenAtDash() != 0:
 		return p.unknownCommand(cmd, args)
 	case takes.Mismatch != "":
 		return Misusef("%s", takes.Mismatch)

@@ -26,6 +26,7 @@ func (p Program) tree(env *Env) *cobra.Command {
 			return ErrUsage
 		},
 	}
+	root.InitDefaultHelpFlag() // otherwise Find reads the "run" in "gateway -h run" as the value of -h
 	root.SetOut(env.Stdout)
 	root.SetErr(env.Stderr)
 	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return p.explainFlagError(cmd, env.Words, err) })
@@ -56,6 +57,7 @@ func (p Program) group(root *cobra.Command, name string, env *Env) *cobra.Comman
 			return ErrUsage
 		},
 	}
+	group.InitDefaultHelpFlag()
 	root.AddCommand(group)
 	return group
 }
@@ -71,6 +73,7 @@ func (p Program) command(c Command, name string, env *Env) *cobra.Command {
 	}
 
 	run := c.Action.Declare(cmd.Flags())
+	cmd.InitDefaultHelpFlag()
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if first, _, _ := strings.Cut(c.Name, " "); !slices.Contains(p.MustNotBlock, first) {
 			env.UnqueueStderr()
