@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/project-locks/gateway/cmd/gateway/command/internal/privatefile"
+	"github.com/project-locks/gateway/internal/storage/privatefile"
 	"github.com/project-locks/gateway/internal/text/shell"
 )
 

@@ -14,10 +14,10 @@ import (
 	"path/filepath"
 
 	locks "github.com/project-locks/gateway/clients/go"
-	"github.com/project-locks/gateway/cmd/gateway/command/internal/privatefile"
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/storage/disk"
+	"github.com/project-locks/gateway/internal/storage/privatefile"
 )
 
 // maxSize is the maximum number of bytes read from a lease file.
