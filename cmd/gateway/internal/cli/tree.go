@@ -75,6 +75,10 @@ func (p Program) command(c Command, name string, env *Env) *cobra.Command {
 	run := c.Action.Declare(cmd.Flags())
 	cmd.InitDefaultHelpFlag()
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := p.checkSkippedFlags(cmd, env.Words); err != nil {
+			return err
+		}
+
 		if first, _, _ := strings.Cut(c.Name, " "); !slices.Contains(p.MustNotBlock, first) {
 			env.UnqueueStderr()
 		}
