@@ -100,7 +100,7 @@ func declaredMetrics(t *testing.T) (all []declaration) {
 		return err
 	}
 
-	for _, dir := range []string{"internal", "lockcore", "middleware", "proxy"} {
+	for _, dir := range []string{"internal", "lockcore", "middleware"} {
 		if err := fs.WalkDir(repository, dir, visit); err != nil {
 			t.Fatal(err)
 		}
