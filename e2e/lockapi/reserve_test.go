@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// Redis has its own version of the quota rule, in Lua. The middleware package tests the Go version.
+// Redis has its own version of the quota rule, in Lua. The tests under middleware cover the Go version.
 func TestQuota_InRedisAdmitsOnlyAJobsSuccess(t *testing.T) {
 	t.Parallel()
 	g := harness.Start(t, harness.Settings{

@@ -1,5 +1,5 @@
-// Package policy parses the policy file for programs that need to validate or query one. Call [Read], then
-// [Policy.Project] to get a project's limits. The gateway loads GATEWAY_POLICY_FILE automatically.
+// Package policy parses the policy file that GATEWAY_POLICY_FILE names. [Read] returns a [Policy], and
+// [Policy.Project] returns a project's limits.
 //
 // The policy specifies how many requests each project may send, and which projects and keys are blocked. It also
 // defines the routes for forwarded requests and the trusted token issuers.

@@ -12,8 +12,8 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// Registry provides the projects that are stored in a database rather than in the file. It's exported only for the
-// gateway's internal use. Its methods are safe for concurrent use and do no I/O.
+// Registry provides the projects that are stored in a database rather than in the file. Its methods are safe for
+// concurrent use and do no I/O.
 type Registry interface {
 	Registration(id uuid.UUID) *Registration // nil if the project was never registered
 	IDs() []uuid.UUID                        // a new, sorted slice that excludes removed projects

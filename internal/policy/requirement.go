@@ -14,7 +14,7 @@ import (
 // maxListed limits the length of each list in a requirement, since the list may be searched on every request.
 const maxListed = 10_000
 
-// Requirement specifies which callers a route admits. Apps write one too, so a public package defines it.
+// Requirement specifies which callers a route admits. A public package defines it because apps pass one to GuardFor.
 type Requirement = public.Requirement
 
 // auth parses a route's auth field, which is either a keyword or a requirement.

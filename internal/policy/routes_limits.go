@@ -138,7 +138,7 @@ func (r *Route) hasWindows() bool {
 }
 
 // Counters returns the prefixes of the routes whose limits all apply to r's requests, on every plan. It ignores groups.
-// It's exported only for the gateway's internal use, and the caller must not modify the result.
+// The caller must not modify the result.
 func (r *Route) Counters() []string {
 	if !r.IsLimited() || limitdef.IsGroup(r.scopes[0].name) {
 		return nil
@@ -146,7 +146,7 @@ func (r *Route) Counters() []string {
 	return r.scopes[0].counters
 }
 
-// TakeLimits replaces r's groups and route limits with the other route's. It's exported only for the gateway's internal use.
+// TakeLimits replaces r's groups and route limits with the other route's.
 func (r *Route) TakeLimits(other *Route) {
 	r.takeGroups(other)
 	r.scopes = other.scopes
@@ -154,7 +154,6 @@ func (r *Route) TakeLimits(other *Route) {
 
 // UnmentionedLimit returns a limit that the policy sets on other and doesn't set on r, and the plan that sets it, which
 // is empty for the default section. field is empty if there is no such limit. Inherited limits and groups don't count.
-// It's exported only for the gateway's internal use.
 func (r *Route) UnmentionedLimit(other *Route) (field, plan string) {
 	own, wanted := r.ownScope(), other.ownScope()
 	for _, plan := range slices.Sorted(maps.Keys(wanted.byPlan)) {

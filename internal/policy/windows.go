@@ -23,8 +23,7 @@ const (
 )
 
 // Window is a limit such as requests_per_hour, caller_credits_per_15m or concurrent_requests. The term excludes limits
-// that have their own field in [Limits], as well as [Route.RequestsPerMinute]. Window is exported only for the
-// gateway's internal use.
+// that have their own field in [Limits], as well as [Route.RequestsPerMinute].
 type Window struct {
 	Limit int64 // maximum requests or credits per period, or maximum in-flight requests
 	kind  *windowKind

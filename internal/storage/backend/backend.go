@@ -41,7 +41,7 @@ type Backend interface {
 	Durability(ctx context.Context) ([]string, error)
 
 	// Export returns all fencing counters and the lease of every lock that isn't free, excluding probe projects. It
-	// fails with store.ErrCorrupt if a record is corrupt. Export and Import are for use while no gateway uses the store.
+	// fails with store.ErrCorrupt if a record is corrupt. Call Export and Import only while no gateway uses the store.
 	Export(ctx context.Context) (Snapshot, error)
 
 	// Import raises fencing counters (it never lowers them) and adds leases according to MergeLease. The snapshot

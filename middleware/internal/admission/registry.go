@@ -12,7 +12,7 @@ import (
 
 // ownerOf verifies a credential of any kind and returns its owner. Keys that the registry issued or adopted bypass the
 // credential cache, so restoring one or changing its expiry takes effect immediately. The revoked result covers only
-// the registry; the policy may also revoke a key. If MayWait is true, ownerOf may block while the registry looks up an
+// the registry; the policy may also revoke a key. If mayWait is true, ownerOf may block while the registry looks up an
 // unknown key.
 //
 // If err is [registry.ErrMayBeAdopted], p.Kind still shows whether the credential looks like a platform token.

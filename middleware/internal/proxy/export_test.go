@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/transport/spool"
 )
 
-// This file exports internals for the tests in package proxy_test, which otherwise use only the public API.
+// This file exports internals for the tests in package proxy_test, which otherwise use only exported names.
 
 // SetBodyIdleTimeout shortens the idle timeout for bodies and WebSockets. It doesn't override a configured SendTimeout.
 func (p *Proxy) SetBodyIdleTimeout(d time.Duration) {

@@ -66,7 +66,7 @@ func (r *Record) isCustomer() bool {
 	return r.Caller.Kind != auth.Anon
 }
 
-// WriteFirstLine is like WriteFirstLine, but works for any operation.
+// WriteFirstLine is like [Record.WriteFirstLine], but works for any operation.
 func (a *Audit) WriteFirstLine(c *fasthttp.RequestCtx, r *Record) (waitedLong bool, err error) {
 	if !a.Strict {
 		return false, nil

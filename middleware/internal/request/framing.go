@@ -52,8 +52,8 @@ func CheckFraming(c *fasthttp.RequestCtx) error {
 	return err
 }
 
-// Inspect returns an error for anything that fasthttp accepts but another server may parse
-// differently. RFC 9112 doesn't allow clients to send any of it.
+// Inspect returns an error for anything that fasthttp accepts but another server may parse differently.
+// RFC 9112 doesn't allow clients to send any of it.
 func Inspect(h *fasthttp.RequestHeader) (Headers, error) {
 	has, err := InspectLines(h)
 	target := h.RequestURI()

@@ -115,7 +115,7 @@ func (r *Record) MainEvent() audit.Event {
 	}
 	r.addIDs(&e)
 
-	// Only some kinds of line have these fields. The functions that write those lines put them back.
+	// Only some kinds of line have these fields. The functions that write those lines restore them.
 	e.Method, e.Route, e.Upstream, e.Plan = "", "", "", ""
 	return e
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
-// RequestFrom returns a request from a peer address. In from, a space and an X-Forwarded-For value may follow the address.
+// RequestFrom returns a request from a peer address. from holds the address, optionally followed by a
+// space and an X-Forwarded-For value.
 func RequestFrom(from string, r *request.Record) *fasthttp.RequestCtx {
 	peer, forwardedFor, _ := strings.Cut(from, " ")
 	c := &fasthttp.RequestCtx{}

@@ -1,4 +1,4 @@
-// Package requesttest has the credentials, connections and stores that the tests of the request path share.
+// Package requesttest provides the credentials, connections and stores that the tests of the request path share.
 package requesttest
 
 import (
