@@ -53,22 +53,22 @@ func New(t *testing.T, s store.Store) *Fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	project := uuid.New()
-	key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: project, IssuedAt: time.Now()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := &Fixture{T: t, Project: project, Key: key, Log: &bytes.Buffer{}}
+
+	f := &Fixture{T: t, Project: uuid.New(), Log: &bytes.Buffer{}, Refusals: telemetry.NewRefusals(time.Now), Requests: telemetry.NewRequests()}
+	f.Key = requesttest.Mint(t, requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: f.Project})
+
 	previous := slog.Default()
 	slog.SetDefault(slog.New(slog.NewJSONHandler(f.Log, nil)))
 	t.Cleanup(func() { slog.SetDefault(previous) })
-	f.Records, f.Refusals, f.Requests = requesttest.NewKeptAudit(&f.AuditLog, request.AuditConfig{Gateway: "test"}), telemetry.NewRefusals(time.Now), telemetry.NewRequests()
-	records := f.Records // a strict fixture replaces the field
+
+	records := requesttest.NewKeptAudit(&f.AuditLog, request.AuditConfig{Gateway: "test"})
+	f.Records = records // a strict fixture replaces the field
 	t.Cleanup(func() {
 		if err := records.Close(context.Background()); err != nil {
 			t.Error(err)
 		}
 	})
+
 	f.Admission = &admission.Admission{
 		Store: s, StoreTimeout: time.Second, Credentials: cache,
 		Policy: func() *policy.Policy { return nil }, Refusals: f.Refusals, Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
@@ -86,19 +86,8 @@ func (f *Fixture) Send(method, path, body string) (*http.Response, map[string]an
 // SendAs is like Send, with the given request id.
 func (f *Fixture) SendAs(requestID, method, path, body string) (*http.Response, map[string]any) {
 	f.T.Helper()
-	request := httptest.NewRequestWithContext(f.T.Context(), method, path, strings.NewReader(body))
-	request.Header.Set("Authorization", "Bearer "+f.Key)
-	request.Header.Set(protocol.HeaderLockToken, requesttest.LockTokenText)
-	request.Header.Set(protocol.HeaderRequestID, requestID)
-	response, err := f.App.Test(request, -1)
-	if err != nil {
-		f.T.Fatal(err)
-	}
-	defer response.Body.Close() //nolint:errcheck // read to its end
-	text, err := io.ReadAll(response.Body)
-	if err != nil {
-		f.T.Fatal(err)
-	}
+	response, text := f.do(method, path, body, protocol.HeaderRequestID+": "+requestID)
+
 	fields := map[string]any{}
 	if len(text) > 0 {
 		if err := json.Unmarshal(text, &fields); err != nil {
@@ -116,18 +105,30 @@ func (f *Fixture) Acquire() (*http.Response, map[string]any) {
 // Response sends a request with extra headers, and returns the status, the ETag and the body.
 func (f *Fixture) Response(method, path, body string, headers ...string) (status int, etag, text string) {
 	f.T.Helper()
-	request := httptest.NewRequestWithContext(f.T.Context(), method, path, strings.NewReader(body))
-	request.Header.Set("Authorization", "Bearer "+f.Key)
-	request.Header.Set(protocol.HeaderLockToken, requesttest.LockTokenText)
+	response, read := f.do(method, path, body, headers...)
+	return response.StatusCode, response.Header.Get("ETag"), string(read)
+}
+
+// do sends a request with the fixture's key, a lock token and extra headers. It reads and closes the response's body.
+func (f *Fixture) do(method, path, body string, headers ...string) (*http.Response, []byte) {
+	f.T.Helper()
+	req := httptest.NewRequestWithContext(f.T.Context(), method, path, strings.NewReader(body))
+	req.Header.Set("Authorization", "Bearer "+f.Key)
+	req.Header.Set(protocol.HeaderLockToken, requesttest.LockTokenText)
 	for _, header := range headers {
 		name, value, _ := strings.Cut(header, ": ")
-		request.Header.Set(name, value)
+		req.Header.Set(name, value)
 	}
-	response, err := f.App.Test(request, -1)
+
+	response, err := f.App.Test(req, -1)
 	if err != nil {
 		f.T.Fatal(err)
 	}
 	defer response.Body.Close() //nolint:errcheck // read to its end
-	read, _ := io.ReadAll(response.Body)
-	return response.StatusCode, response.Header.Get("ETag"), string(read)
+
+	text, err := io.ReadAll(response.Body)
+	if err != nil {
+		f.T.Fatal(err)
+	}
+	return response, text
 }
