@@ -13,7 +13,7 @@ import (
 func checkEncoding(data []byte) error {
 	text := input.Text(data)
 	hasMark := bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff"))
-	isPadded := len(data)%2 == 0 && bytes.Count(data, []byte{0}) >= len(data)/8 // as ASCII is in UTF-16 and UTF-32
+	isPadded := len(data)%2 == 0 && bytes.Count(data, []byte{0}) >= len(data)/8 // UTF-16 and UTF-32 pad ASCII with zeros
 
 	switch {
 	case hasMark && !isPadded:

@@ -11,9 +11,9 @@ func (r *Route) BuffersBodies(isResumable bool) bool {
 	return !isResumable
 }
 
-// limitBody returns r, or a copy with the lowest max_body among the patterns that the API might take the request for, as
-// it might take /Comments for /comments. A form's _method field doesn't count, because any POST may have one, and every
-// upload would then get the limit of some other method.
+// limitBody returns r, or a copy with the lowest max_body among the patterns that the API might match to the request.
+// For example, the API might treat /Comments as /comments. A form's _method field doesn't count, because any POST may
+// have one, and every upload would then get the limit of some other method.
 func (t *Table) limitBody(c *candidates, r *Route, q *Request) *Route {
 	methods := t.methods
 	if !q.Overrides {

@@ -47,7 +47,8 @@ func (t *Table) mightWriteToStricter(q *Request, r, bare *Route) bool {
 
 var schemeAndHost = regexp.MustCompile(`^([A-Za-z][A-Za-z0-9+.-]*:)?(//[^/\\?#]*)?`)
 
-// destinationPaths returns the paths that r's upstream might take the destination of a request to source for.
+// destinationPaths returns the paths to which r's upstream might resolve a Destination header. source is the
+// request's own path.
 func (r *Route) destinationPaths(sent, source string) []string {
 	path := schemeAndHost.ReplaceAllString(sent, "")
 

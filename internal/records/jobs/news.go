@@ -20,7 +20,7 @@ type News struct {
 	Owner     string // fingerprint of the lock token
 	ExpiresAt time.Time
 
-	// These fields describe a finished run. EndedAt is zero if there is none.
+	// These fields describe a finished run. EndedAt is zero unless the update reports one.
 	Worker             string
 	StartedAt, EndedAt time.Time
 	Failed             bool

@@ -48,7 +48,7 @@ var shortWord = regexp.MustCompile(`^[A-Za-z][A-Za-z-]{0,11}:?$`)
 // (RFC 9635) and two that Microsoft Entra uses.
 var boundSchemes = []string{"dpop", "gnap", "pop", "mtls_pop"}
 
-// checkBoundToken refuses a DPoP-bound token that reaches a DPoP route in any other way than under that scheme, because
+// checkBoundToken refuses a DPoP-bound token that is sent to a DPoP route without the DPoP scheme, because
 // the API might then skip checking its proof. RFC 9449, section 7.2, lets clients send it as Bearer to other routes.
 func checkBoundToken(c *fasthttp.RequestCtx, token []byte, route *policy.Route) error {
 	if !strings.EqualFold(route.KeyScheme, "DPoP") {

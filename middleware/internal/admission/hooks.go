@@ -28,7 +28,8 @@ func (a *Admission) ignoreBadHookCredential(c *fasthttp.RequestCtx) {
 	}
 
 	refusal, _ := errors.AsType[*auth.Refusal](err)
-	if isInvalid := refusal != nil && !refusal.Unavailable; isInvalid || isRevoked {
+	isInvalid := refusal != nil && !refusal.Unavailable
+	if isInvalid || isRevoked {
 		hooked.ForgetCredential()
 	}
 }

@@ -13,9 +13,9 @@ import (
 
 // VaryByCredential adds the headers that can carry the request's credential to the response's Vary header, so that a
 // shared cache doesn't serve one caller's response to another. keyHeader is the route's key_header, if it has one.
-func VaryByCredential(r *request.Record, to *fasthttp.ResponseHeader, request *fasthttp.RequestHeader, keyHeader string) {
+func VaryByCredential(r *request.Record, to *fasthttp.ResponseHeader, sent *fasthttp.RequestHeader, keyHeader string) {
 	// RFC 9111 forbids sharing the response to a request with Authorization unless it's public, but nginx shares it.
-	isAuthorized := r.ProjectID != "" && len(request.Peek(fiber.HeaderAuthorization)) > 0
+	isAuthorized := r.ProjectID != "" && len(sent.Peek(fiber.HeaderAuthorization)) > 0
 	if isAuthorized && !slices.ContainsFunc(to.PeekAll(fiber.HeaderCacheControl), allowsSharing) {
 		AddVary(to, fiber.HeaderAuthorization)
 	}

@@ -65,7 +65,7 @@ func (p *protector) checkBefore(next fiber.Handler, guards []*prefixGuard) fiber
 	return func(host *fiber.Ctx) error { return p.check.pass(host, next) }
 }
 
-// watchEarlier wraps the middleware that app has so far. Any of it, like a cache or a file server, might respond
+// watchEarlier wraps the middleware already added to app. Any of it, like a cache or a file server, might respond
 // to a request itself, which can be detected only at run time.
 func (p *protector) watchEarlier(app *fiber.App) {
 	stackMu.Lock()

@@ -64,14 +64,14 @@ func parseJobHeader(values [][]byte, events ...string) (h request.JobHeader, err
 		given[name] = value
 	}
 
-	if err := read(&h, given); err != nil {
+	if err := readJobParameters(&h, given); err != nil {
 		return request.JobHeader{}, err
 	}
 	return h, nil
 }
 
-// read consumes the parameters allowed for h.event. It returns an error if any are invalid or left over.
-func read(h *request.JobHeader, given jobParameters) error {
+// readJobParameters consumes the parameters allowed for h.Event. It returns an error if any are invalid or left over.
+func readJobParameters(h *request.JobHeader, given jobParameters) error {
 	var invalidOverdue, invalidPeriod, invalidAgo, invalidStart error
 
 	// "overdue" is optional for every event. A finished run requires "started" and may have "ago". A success also

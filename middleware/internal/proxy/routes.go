@@ -70,7 +70,7 @@ func (rs *routes) find(q routing.Request) (*route, error) {
 		return listed, nil
 	}
 
-	// The API might take the path for another, so r combines several of the table's routes.
+	// The API might treat the path as a different one, so r combines several of the table's routes.
 	combined := rs.all[r.Index]
 	combined.Route = r
 	combined.price = rs.all[cmp.Or(r.PricedAs, r).Index].price

@@ -9,7 +9,7 @@ import (
 
 // Admitter is what a Record needs from the gateway that admits its request.
 type Admitter interface {
-	// CurrentPolicy returns the policy that is in effect, or nil if there is none.
+	// CurrentPolicy returns the policy in effect, which may be nil.
 	CurrentPolicy() *policy.Policy
 
 	// TrafficMonitor returns nil if the gateway doesn't watch its traffic.

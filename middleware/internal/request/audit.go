@@ -35,7 +35,7 @@ type AuditConfig struct {
 	Trusted configs.Networks // proxies trusted to report the client address
 	Logger  *slog.Logger     // receives audit log errors; nil means the default logger
 
-	Forwarded string             // which forwarded requests to log; empty means configs.AuditAll
+	Forwarded string             // selects the forwarded requests to log; empty means configs.AuditAll
 	Keep      func(*audit.Entry) // if set, receives each event to store it for searches; must not block
 
 	Strict bool // log a request before it can have an effect; see GATEWAY_AUDIT_STRICT

@@ -44,9 +44,9 @@ type Record struct {
 	Has         Headers
 	Continued   bool            // true if the request was admitted with 100 Continue and is handled again with its body
 	Context     context.Context // carries the request's span; never canceled
-	Sent        time.Time       // when the last command was sent to the store
-	FencedUntil time.Time       // expiry of the lease in the request's fence; zero if there is none
-	FencedAt    time.Time       // when the store last confirmed the request's fence
+	Sent        time.Time       // time at which the last command was sent to the store
+	FencedUntil time.Time       // expiry of the lease in the request's fence; zero without a fence
+	FencedAt    time.Time       // time at which the store last confirmed the request's fence
 	Caller      Caller          // identity sent to the upstream; zero if anonymous
 
 	// Telemetry and status.
@@ -102,7 +102,7 @@ type Record struct {
 	Waited     time.Duration // time spent waiting for the lock, including pacing delays
 	WasBlocked bool          // true if an acquire that asked to wait was delayed, by the lock or by pacing
 	FreePoll   bool          // true if the request resumes a long wait and so isn't counted
-	LeaseEnd   time.Time     // expiry of the granted lease, on the gateway's clock; zero if there is none
+	LeaseEnd   time.Time     // expiry of the granted lease, on the gateway's clock; zero if no lease was granted
 	Job        JobRequest
 }
 
@@ -116,7 +116,10 @@ func (r *Record) MainEvent() audit.Event {
 	r.addIDs(&e)
 
 	// Only some kinds of line have these fields. The functions that write those lines restore them.
-	e.Method, e.Route, e.Upstream, e.Plan = "", "", "", ""
+	e.Method = ""
+	e.Route = ""
+	e.Upstream = ""
+	e.Plan = ""
 	return e
 }
 

@@ -52,7 +52,7 @@ func (c ClosableConn) SyscallConn() (syscall.RawConn, error) { return c.Socket, 
 // ClosableSocket is a ClosableConn's socket.
 type ClosableSocket struct {
 	syscall.RawConn
-	Closed atomic.Bool // by the client
+	Closed atomic.Bool // true once the client has closed the connection
 }
 
 // Control fails once the client has closed the connection.

@@ -46,15 +46,18 @@ func Dial(t *testing.T, address string) (net.Conn, func(text string) (*http.Resp
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
+
 	if err := c.SetDeadline(time.Now().Add(clientconn.RequestTimeout - time.Second)); err != nil { // shorter than the server's timeout
 		t.Fatal(err)
 	}
+
 	r := bufio.NewReader(c)
 	return c, func(text string) (*http.Response, string) {
 		t.Helper()
 		if _, err := io.WriteString(c, text); err != nil {
 			t.Fatal(err)
 		}
+
 		method, _, _ := strings.Cut(text, " ")
 		response, err := http.ReadResponse(r, &http.Request{Method: method})
 		if err != nil {

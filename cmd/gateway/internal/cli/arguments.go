@@ -101,7 +101,7 @@ func (p Program) checkUnexpected(cmd *cobra.Command) error {
 
 	takes := p.describe(cmd).Takes
 	args := takes.own(cmd.Flags())
-	hasOwnFlags := cmd.Flags().NFlag() > 0 && !cmd.Flags().Changed("help") // as in "locks --json true"
+	hasOwnFlags := cmd.Flags().NFlag() > 0 && !cmd.Flags().Changed("help") // the "true" in "locks --json true" isn't meant as a command
 
 	switch {
 	case len(args)-len(takes.Required) <= takes.Optional:

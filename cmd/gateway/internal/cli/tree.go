@@ -52,7 +52,7 @@ func (p Program) group(root *cobra.Command, name string, env *Env) *cobra.Comman
 		Short:                 "the " + name + " commands",
 		Args:                  p.checkArguments,
 		DisableFlagsInUseLine: true,
-		RunE: func(cmd *cobra.Command, _ []string) error { // by default, cobra would exit with 0
+		RunE: func(cmd *cobra.Command, _ []string) error { // cobra would otherwise exit with 0
 			fmt.Fprint(env.Stderr, p.choices(cmd))
 			return ErrUsage
 		},
