@@ -77,7 +77,7 @@ func buildPrograms(t *testing.T) []program {
 		{
 			client:  python,
 			command: []string{testkit.Program(t, "python3"), "-B", "-u", testdata + "/worker.py"},
-			environ: []string{"PYTHONPATH=" + root + "/examples/python"},
+			environ: []string{"PYTHONPATH=" + root + "/clients/python"},
 		},
 	}
 }

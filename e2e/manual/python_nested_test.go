@@ -1,7 +1,6 @@
 package manual
 
 import (
-	"path/filepath"
 	"testing"
 
 	"github.com/google/uuid"
@@ -10,14 +9,14 @@ import (
 )
 
 // pythonLongTimeout gives a gateway on a busy machine more time to respond after a wait.
-const pythonLongTimeout = "import locks; locks.SHORT_TIMEOUT = 20\n"
+const pythonLongTimeout = "from project_locks import acquisition; acquisition.SHORT_TIMEOUT = 20\n"
 
 // pythonAsk defines ask, which tries to acquire the "import" lock and prints the outcome. A nested call fails without
 // waiting for its timeout.
 const pythonAsk = pythonLongTimeout + `
 import asyncio, contextvars, os, threading, urllib.request
 from concurrent.futures import ThreadPoolExecutor
-from locks import NotAcquired, every, hold
+from project_locks import NotAcquired, every, hold
 
 def ask(call=hold("import", wait=1)(lambda: None)):
     try:
@@ -98,9 +97,9 @@ ask()`},
 			"LOCKS_URL":      g.URL,
 			"LOCKS_KEY_FILE": harness.WriteFile(t, "key", c.Credential),
 			"PATH":           c.Environ()["PATH"],
-			"PYTHONPATH":     filepath.Dir(copyPythonClient(t)),
+			"PYTHONPATH":     pythonClient,
 		}
-		r := harness.Call(t, environment, "", "run", "import", "--", "python3", "-c", pythonAsk+"ask()")
+		r := harness.Call(t, environment, "", "run", "import", "--", "python3", "-B", "-c", pythonAsk+"ask()")
 		if r.Code != 0 || r.Stdout != "nested\n" {
 			t.Errorf("nested call under gateway run: got exit code %d, stdout %q and stderr %q; want 0 and the output nested", r.Code, r.Stdout, r.Stderr)
 		}

@@ -8,7 +8,7 @@ import socket
 import sys
 from typing import Any
 
-import locks
+from project_locks import LockLost, hold
 
 
 def getaddrinfo(host: str, port: int, *_: object) -> list[Any]:
@@ -23,11 +23,11 @@ def getaddrinfo(host: str, port: int, *_: object) -> list[Any]:
 
 socket.getaddrinfo = getaddrinfo
 
-with locks.hold(os.environ["LOCK"], ttl=int(os.environ["TTL"]), wait=10) as lease:
+with hold(os.environ["LOCK"], ttl=int(os.environ["TTL"]), wait=10) as lease:
     print("holding")
     try:
         while not select.select([sys.stdin], [], [], 0.5)[0]:
             lease.check()
-    except locks.LockLost:
+    except LockLost:
         print("lost")
         raise

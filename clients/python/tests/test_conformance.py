@@ -1,6 +1,6 @@
 """Runs the scenarios that all clients must pass; clients/conformance/README.md describes them.
 
-To run it, use python3 -B -m unittest discover tests in examples/python.
+To run it, use python3 -B -m unittest discover tests in clients/python.
 """
 
 from __future__ import annotations
@@ -11,11 +11,13 @@ import math
 import os
 import tempfile
 import unittest
+from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 from unittest import mock
 
-import locks
+import project_locks as locks
+from project_locks.job import Turn
 from scripted_gateway import SUITE, Connection, ScriptedGateway, is_within
 from virtual_time import Clock
 
@@ -226,18 +228,25 @@ class Player(logging.Handler):
             "LOCKS_HELD": self.scenario.get("locks_held", ""),
         }
         fakes: dict[str, Any] = {
-            "time": self.clock.time, "threading": self.clock.threading,
-            "HTTPSConnection": functools.partial(Connection, self.gateway), "tls_context": lambda: None,
+            "acquisition.time": self.clock.time,
+            "clock.time": self.clock.time,
+            "lease.time": self.clock.time,
+            "lease.threading": self.clock.threading,
+            "gateway.HTTPSConnection": functools.partial(Connection, self.gateway),
+            "gateway.tls_context": lambda: None,
+            "gateway.log.handlers": [self],
         }
 
-        with mock.patch.dict(os.environ, environment), mock.patch.multiple(locks, **fakes):
-            with mock.patch.object(locks.log, "handlers", [self]):
-                try:
-                    self.check_outcome(self.call())
-                except (Exception, KeyboardInterrupt) as error:
-                    self.check_outcome(error)
-                self.clock.interrupt_at = math.inf
-                self.clock.sleep(100)  # a thread that is still running would send a request
+        with mock.patch.dict(os.environ, environment), ExitStack() as patches:
+            for name, fake in fakes.items():
+                patches.enter_context(mock.patch(f"project_locks.{name}", fake))
+
+            try:
+                self.check_outcome(self.call())
+            except (Exception, KeyboardInterrupt) as error:
+                self.check_outcome(error)
+            self.clock.interrupt_at = math.inf
+            self.clock.sleep(100)  # a thread that is still running would send a request
 
         self.check(not self.gateway.missing_steps(), f"these requests are missing: {self.gateway.missing_steps()}")
         self.check_log()
@@ -261,7 +270,7 @@ class Player(logging.Handler):
             return locks.every(KEY, scenario["every"], self.work, **{n: scenario[n] for n in ("ttl", "overdue") if n in scenario})
 
         if "once" in scenario:  # the client has no once(), but every() takes the same steps
-            turn = locks.Turn(locks.Lease(KEY, scenario.get("ttl", 30)), 2 * scenario["once"], scenario.get("overdue", 0))
+            turn = Turn(locks.Lease(KEY, scenario.get("ttl", 30)), 2 * scenario["once"], scenario.get("overdue", 0))
             return turn.take(scenario.get("wait", math.inf), self.work)
 
         with locks.hold(KEY, **{n: scenario[n] for n in ("ttl", "wait") if n in scenario}) as lease:

@@ -18,7 +18,13 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import Any
 from unittest import mock
 
-import locks
+import project_locks as locks
+from project_locks import dialer
+from project_locks.acquisition import Acquisition
+from project_locks.clock import wall_offset
+from project_locks.gateway import Gateway, log
+from project_locks.job import Turn
+from project_locks.response import MAX_BODY, Response
 
 
 class GrantsEverything(BaseHTTPRequestHandler):
@@ -48,7 +54,7 @@ class Unavailable(GrantsEverything):
 def acquire() -> locks.Lease:
     """Acquires a lock without starting its renewal thread, so that the test sends every request itself."""
     lease = locks.Lease("import", 30)
-    locks.Acquisition(lease, 60).run()
+    Acquisition(lease, 60).run()
     return lease
 
 
@@ -96,7 +102,7 @@ class Calls(WithServer):
             (b"Content-Length: 0\r\n\r\n", RuntimeError),
             (b"Transfer-Encoding: chunked\r\n\r\n2\r\nOK\r\n0\r\n\r\n", RuntimeError),
             (b"\r\nOK", RuntimeError),
-            (b"\r\n{" + b" " * (locks.MAX_BODY - 1), RuntimeError),
+            (b"\r\n{" + b" " * (MAX_BODY - 1), RuntimeError),
             (b"Content-Length: 20\r\n\r\n", locks.NotAcquired),
             (b"Content-Length: 20\r\n\r\n{", locks.NotAcquired),
             (b"Transfer-Encoding: chunked\r\n\r\n1\r\n{\r\n", locks.NotAcquired),
@@ -139,10 +145,10 @@ class Calls(WithServer):
         started = threading.Barrier(threads)
         methods = []
 
-        def send(lease: locks.Lease, method: str, *_: object) -> locks.Response:
+        def send(lease: locks.Lease, method: str, *_: object) -> Response:
             methods.append(method)
             lease.ended.wait(0.2)  # the network's latency
-            return locks.Response(200, "", {"fencing_token": 7}, ok=True)
+            return Response(200, "", {"fencing_token": 7}, ok=True)
 
         def check(_: int) -> None:
             started.wait()
@@ -150,7 +156,7 @@ class Calls(WithServer):
 
         self.patch(mock.patch.object(locks.Lease, "send", send))
         with locks.hold("import", ttl=300) as lease, ThreadPoolExecutor(threads) as pool:
-            self.patch(mock.patch.object(locks, "wall_offset", return_value=locks.wall_offset() + 2))
+            self.patch(mock.patch("project_locks.lease.wall_offset", return_value=wall_offset() + 2))
             list(pool.map(check, range(threads)))
         self.assertIn(methods.count("PATCH"), range(1, threads // 2), f"renewals after {threads} threads called check()")
 
@@ -160,11 +166,11 @@ class Calls(WithServer):
         asked, may_grant = threading.Event(), threading.Event()
         methods = []
 
-        def send(lease: locks.Lease, method: str, *_: object) -> locks.Response:
+        def send(lease: locks.Lease, method: str, *_: object) -> Response:
             methods.append(method)
             asked.set()
             may_grant.wait()
-            return locks.Response(201, "", {"fencing_token": 7}, ok=True)
+            return Response(201, "", {"fencing_token": 7}, ok=True)
 
         async def enter() -> None:
             block = locks.hold("import", ttl=300)
@@ -186,17 +192,17 @@ class Calls(WithServer):
             self.assertEqual(GrantsEverything.bodies[-1], b'{"ttl_seconds": 30}')
 
     def test_renewal_refused_after_a_job_report_logs_no_lost_lock(self) -> None:
-        def send(lease: locks.Lease, method: str, *_: object) -> locks.Response:
+        def send(lease: locks.Lease, method: str, *_: object) -> Response:
             if method == "PATCH":
-                return locks.Response(409, "stop the work", {"code": "lock_ownership_lost"}, method=method)
+                return Response(409, "stop the work", {"code": "lock_ownership_lost"}, method=method)
             if renews_during_report:
                 lease.renew()
-            return locks.Response(204, "", ok=True, recorded=True)
+            return Response(204, "", ok=True, recorded=True)
 
         self.patch(mock.patch.object(locks.Lease, "send", send))
         for renews_during_report in (True, False):
-            with self.subTest(renews_during_report=renews_during_report), mock.patch.object(locks.log, "warning") as warning:
-                turn = locks.Turn(locks.Lease("import", 30), interval=3600, overdue=0)
+            with self.subTest(renews_during_report=renews_during_report), mock.patch.object(log, "warning") as warning:
+                turn = Turn(locks.Lease("import", 30), interval=3600, overdue=0)
                 turn.note_result("succeeded", {})
                 turn.report_success()
                 turn.lease.renew()
@@ -206,16 +212,16 @@ class Calls(WithServer):
             locks.Lease("import", 30).renew()
 
     def test_interrupted_wait_logs_no_lost_lock(self) -> None:
-        refusal = locks.Response(409, "stop the work", {"code": "lock_ownership_lost"}, method="DELETE")
+        refusal = Response(409, "stop the work", {"code": "lock_ownership_lost"}, method="DELETE")
         self.patch(mock.patch.object(locks.Lease, "send", side_effect=[SystemExit, refusal]))
-        with mock.patch.object(locks.log, "warning") as warning, mock.patch("time.sleep"), self.assertRaises(SystemExit):
+        with mock.patch.object(log, "warning") as warning, mock.patch("time.sleep"), self.assertRaises(SystemExit):
             acquire()
         warning.assert_not_called()
 
     def test_interrupted_request_keeps_the_key_out_of_local_variables(self) -> None:
-        self.patch(mock.patch.object(locks.Response, "read", side_effect=SystemExit))
+        self.patch(mock.patch.object(Response, "read", side_effect=SystemExit))
         try:
-            locks.Gateway("import").send("DELETE", {}, None, 5)
+            Gateway("import").send("DELETE", {}, None, 5)
         except SystemExit as error:  # assertRaises would clear the frames
             report = traceback.TracebackException.from_exception(error, capture_locals=True)
         self.assertNotIn("sk-key", "".join(report.format()))
@@ -223,7 +229,7 @@ class Calls(WithServer):
     def test_lock_lost_error_includes_the_request_id(self) -> None:
         lease = acquire()
 
-        lost = locks.Response(409, "lost", {"code": "lock_ownership_lost"}, request_id="r1")
+        lost = Response(409, "lost", {"code": "lock_ownership_lost"}, request_id="r1")
         self.patch(mock.patch.object(locks.Lease, "send", return_value=lost))
         with self.assertLogs("locks"), self.assertRaises(locks.LockLost) as raised:
             lease.renew()
@@ -264,7 +270,7 @@ class FailingLookups(WithServer):
         may_end = threading.Event()
         look_up = mock.Mock(side_effect=lambda *_: may_end.wait() and moved)
 
-        with mock.patch("locks.look_up", look_up):
+        with mock.patch("project_locks.dialer.look_up", look_up):
             for _ in range(3):
                 lease.send("PATCH", {}, 0.05)
             may_end.set()
@@ -280,7 +286,7 @@ class FailingLookups(WithServer):
 
     def test_tls_verifies_the_hostname_when_using_the_last_address(self) -> None:
         context = mock.Mock(**{"wrap_socket.side_effect": lambda plain, server_hostname: plain})
-        self.patch(mock.patch("locks.tls_context", return_value=context))
+        self.patch(mock.patch("project_locks.gateway.tls_context", return_value=context))
         self.patch(mock.patch.dict(os.environ, LOCKS_URL="https://gateway.test"))
         lease = acquire()
 
@@ -300,7 +306,7 @@ class Addresses(WithServer):
         return listener
 
     def connect(self, timeout: float) -> socket.socket:
-        return locks.connect(locks.look_up("gateway.test", 80), timeout)
+        return dialer.connect(dialer.look_up("gateway.test", 80), timeout)
 
     def test_earlier_attempt_continues_after_the_next_one_starts(self) -> None:
         slow = self.dropping()
@@ -320,4 +326,4 @@ class Addresses(WithServer):
     def test_lookup_alternates_address_families(self) -> None:
         found = [(family, 0, 0, "", (name, 80)) for family, name in [(6, "a"), (6, "b"), (6, "c"), (4, "d")]]
         self.patch(mock.patch("socket.getaddrinfo", return_value=found))
-        self.assertEqual([address[0] for _, address in locks.look_up("gateway.test", 80)], ["a", "d", "b", "c"])
+        self.assertEqual([address[0] for _, address in dialer.look_up("gateway.test", 80)], ["a", "d", "b", "c"])

@@ -1,0 +1,188 @@
+"""Waits for a lock, and detects a wait that would deadlock."""
+
+from __future__ import annotations
+
+import math
+import os
+import re
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Protocol
+
+from .clock import now
+from .errors import LockLost, Nested, NotAcquired
+from .lease import LONGEST_REPEAT, RESPONSE_TIMEOUT, SHORT_TIMEOUT, Lease, enclosing_leases, held_leases
+from .response import Response, between
+
+# Durations are in seconds.
+LONGEST_WAIT = 25  # how long one request waits at the gateway
+ABANDON_TIMEOUT = 0.7  # timeout for the release that follows a failed acquire
+LONGEST_LOOKUP = 10  # how long an unlimited wait keeps retrying a hostname that doesn't resolve
+LONGEST_EXIT = 3  # how long to retry a release after Ctrl-C or sys.exit
+
+# The limit on failed or slow renewals before the work starts. Without it, a slow client could lock everyone else out
+# and never start its own work.
+MAX_FAILED_STARTS = 3
+
+
+class JobTurn(Protocol):
+    """What an acquisition needs from the scheduled run that it takes the lock for."""
+
+    def header(self, text: str) -> dict[str, str]:
+        """Returns the header that tells the gateway about the run."""
+
+    def covering_run(self, response: Response) -> object:
+        """Returns the run that makes this one unnecessary, or None."""
+
+
+class Acquisition:
+    """Waits for a lock."""
+
+    def __init__(self, lease: Lease, wait: float, turn: JobTurn | None = None) -> None:
+        self.lease = lease
+        self.wait = wait
+        self.turn = turn
+        self.headers = turn.header("start") if turn else {}
+        self.started = now()
+        self.failures = 0  # consecutive failed requests; lock_held isn't a failure
+        self.failed_starts = 0  # failed or slow renewals before the work starts
+        self.is_host_known = False
+
+        # The first request normally doesn't wait, so a wrong URL or a nested call is detected immediately. Jobs skip
+        # that extra request because many of them start at the same time and share one quota.
+        self.is_waiting = turn is not None and not self.enclosing_tokens()
+
+    def left(self) -> float:
+        return self.wait - (now() - self.started)
+
+    @contextmanager
+    def held(self) -> Iterator[Response]:
+        """Acquires the lock, renews it during the block, and releases it. Yields the acquire response."""
+        try:
+            granted = self.run()
+            self.lease.start()
+            yield granted
+        except BaseException as error:
+            with suppress(LockLost):  # the block's own exception is more informative
+                self.lease.release(LONGEST_REPEAT if isinstance(error, Exception) else LONGEST_EXIT)
+            raise
+        self.lease.release(LONGEST_REPEAT)
+
+    def run(self) -> Response:
+        try:
+            while True:
+                sent = now()
+                response = self.attempt()
+                self.lease.gateway.log_once(response)
+                if response.ok:
+                    return response
+
+                self.is_host_known = self.is_host_known or not response.unknown_host
+                pause = self.note_held(response, sent) if response.has_code("lock_held") else self.note_failure(response, sent)
+                self.raise_if_final(response)
+                time.sleep(max(0, min(pause, self.left())))
+        except BaseException:
+            self.abandon()
+            raise
+
+    def attempt(self) -> Response:
+        """Tries to acquire the lock once. On success, the lease has most of its TTL left."""
+        lease = self.lease
+        headers = dict(self.headers)
+        wait = math.ceil(max(0, min(self.left(), LONGEST_WAIT))) if self.is_waiting else 0
+        if wait:
+            headers["Prefer"] = f"wait={wait}"  # rule 2
+
+        sent = now()
+        try:
+            granted = lease.extend("POST", headers, self.within_wait(wait + RESPONSE_TIMEOUT))
+        except BaseException:  # such as Ctrl-C
+            lease.may_hold = True
+            time.sleep(max(0, sent + 1 - now()))  # so that the release doesn't overtake the acquire
+            raise
+        lease.may_hold = lease.may_hold or not granted.had_no_effect()
+
+        while granted.ok and now() >= lease.renew_at:  # the wait has used up much of the lease
+            renewed = self.renew_before_work()
+            if not renewed.ok:
+                return renewed
+        return granted
+
+    def renew_before_work(self) -> Response:
+        """Renews the lease once, counting a failed or slow renewal as a failed start.
+
+        Rate-limited renewals don't count, since rate limits clear on their own.
+        """
+        lease = self.lease
+        renewed = lease.extend("PATCH", {}, self.within_wait(lease.timeout))
+        can_start = renewed.ok and now() < lease.renew_at
+        if can_start or renewed.has_code("lock_rate_limited"):
+            return renewed
+
+        self.failed_starts += 1
+        if self.failed_starts < MAX_FAILED_STARTS:
+            return renewed
+
+        reason = "it took over a third of the TTL" if renewed.ok else renewed
+        raise RuntimeError(f"{lease.key}: the work can't start, because the lease couldn't be renewed in time ({reason}): "
+                           "check the network, or use a longer TTL")
+
+    def within_wait(self, timeout: float) -> float:
+        """Caps a request's timeout so that it expires shortly after the wait deadline."""
+        return min(timeout, max(0, self.left()) + SHORT_TIMEOUT)
+
+    def note_held(self, refusal: Response, sent: float) -> float:
+        """Records that another owner holds the lock and returns the delay before the next attempt."""
+        has_waited = refusal.waited and now() - sent >= 1  # a gateway that is shutting down responds immediately
+        asks_at_once = has_waited or not self.is_waiting
+
+        self.is_waiting = True
+        self.failures = 0
+        self.lease.may_hold = False
+        self.lease.asked_at = now()
+        return 0 if asks_at_once else min(max(refusal.retry_after, 1), 5) * between(0.9, 1.1)
+
+    def note_failure(self, failure: Response, sent: float) -> float:
+        """Records a failed attempt and returns the delay before the next one."""
+        # Normally a quick first response proves that the URL is correct. There is no such response if the first request
+        # waits at the gateway, so trust the URL if the request may have reached the gateway.
+        may_have_waited = failure.connected and now() - sent >= 1
+        if self.is_waiting and (self.lease.may_hold or may_have_waited):
+            self.lease.gateway.reached = True
+
+        self.failures += 1
+        return failure.pause(self.left()) + min(self.failures - 1, 4)
+
+    def raise_if_final(self, response: Response) -> None:
+        key = self.lease.key
+        is_misspelled = not self.is_host_known and self.wait == math.inf and now() - self.started >= LONGEST_LOOKUP
+        if is_misspelled or self.lease.gateway.is_hopeless(response):
+            raise RuntimeError(f"{key}: check the name, the TTL, LOCKS_URL and the key: {response}")
+        if response.has_code("lock_held") and self.is_nested():
+            raise Nested(key, response)
+        if self.left() <= 0 or (self.turn and self.turn.covering_run(response)):
+            raise NotAcquired(key, response)
+
+    def is_nested(self) -> bool:
+        """Reports whether the caller already holds the lock.
+
+        This checks with the gateway, since an enclosing lease may have ended or may belong to another project.
+        """
+        tokens = self.enclosing_tokens()
+        return bool(tokens) and self.lease.gateway.send("GET", {}, None, SHORT_TIMEOUT).body.get("fencing_token") in tokens
+
+    def enclosing_tokens(self) -> list[int]:
+        """Returns the fencing tokens of the leases on this lock that can't end while the caller waits."""
+        key = self.lease.key
+        on_this_loop = [lease for lease in held_leases.copy() if lease.loop and lease.loop is self.lease.loop]
+        leases = [lease for lease in (*enclosing_leases.get(), *on_this_loop) if lease.key == key and not lease.ended.is_set()]
+        of_gateway_run = re.findall(rf"(?:^| ){re.escape(key)}=([0-9]+)", os.environ.get("LOCKS_HELD", ""))
+        return [lease.fencing_token for lease in leases] + [int(token) for token in of_gateway_run]
+
+    def abandon(self) -> None:  # rule 8
+        if self.lease.may_hold:
+            self.lease.may_hold = False
+            released = self.lease.send("DELETE", {}, ABANDON_TIMEOUT)
+            if not released.has_code("lock_ownership_lost"):  # expected if the client was still waiting
+                self.lease.gateway.log_once(released)
