@@ -12,9 +12,12 @@ func free(path string) (int64, error) {
 	if err := syscall.Statfs(path, &volume); err != nil {
 		return 0, &os.PathError{Op: "statfs", Path: path, Err: err}
 	}
+	return available(&volume), nil
+}
 
+func available(volume *syscall.Statfs_t) int64 {
 	if volume.Blocks == 0 { // some file systems don't report their size
-		return Unknown, nil
+		return Unknown
 	}
-	return int64(min(float64(volume.Bavail)*float64(volume.Bsize), Unknown)), nil
+	return int64(min(float64(volume.Bavail)*blockSize(volume), Unknown))
 }
