@@ -2,39 +2,43 @@
 package privatefile
 
 import (
+	"cmp"
+	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
-	"strings"
+	"syscall"
 
-	"github.com/moby/sys/atomicwriter"
+	"github.com/project-locks/gateway/internal/storage/disk"
 )
 
-// Write atomically replaces the file at path with one that only its owner can read.
+// Write atomically replaces the file or link at path with a file that only its owner can read, and waits until that is
+// on disk. It never calls chmod, which some network file systems refuse.
 func Write(path string, content []byte) error {
-	path, err := resolveParents(path)
+	dir, _ := filepath.Split(path) // filepath.Dir would resolve ".." without regard to symbolic links
+	file, err := os.CreateTemp(cmp.Or(dir, "."), ".new-*")
 	if err != nil {
 		return err
 	}
-	return atomicwriter.WriteFile(path, content, 0o600)
+
+	_, err = file.Write(content)
+	if err = cmp.Or(err, syncIfSupported(file), file.Close()); err == nil {
+		err = os.Rename(file.Name(), path)
+	}
+	if err != nil {
+		_ = os.Remove(file.Name()) // the first error is the one to report
+		return err
+	}
+
+	disk.Flush(path)
+	return nil
 }
 
-// resolveParents resolves each ".." in path as the operating system does. atomicwriter would just drop the preceding
-// element, and so write to the wrong directory if that element, or the working directory, is a symbolic link.
-func resolveParents(path string) (string, error) {
-	if runtime.GOOS == "windows" || !strings.Contains(path, "../") { // Windows also just drops the element
-		return path, nil
+// syncIfSupported syncs a file if its file system can. Any other error means that the write failed, and Close may not
+// report it again.
+func syncIfSupported(file *os.File) error {
+	err := file.Sync()
+	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EINVAL) {
+		return nil
 	}
-
-	dir, name := filepath.Split(path)
-	if !filepath.IsAbs(dir) {
-		working, err := os.Getwd()
-		if err != nil {
-			return "", err
-		}
-		dir = working + "/" + dir // filepath.Join would drop the element too
-	}
-
-	dir, err := filepath.EvalSymlinks(dir)
-	return filepath.Join(dir, name), err
+	return err
 }

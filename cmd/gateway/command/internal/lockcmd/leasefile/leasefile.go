@@ -16,7 +16,6 @@ import (
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/internal/storage/disk"
 	"github.com/project-locks/gateway/internal/storage/privatefile"
 )
 
@@ -45,7 +44,7 @@ func Read(path string) (lease locks.Detached, err error) {
 }
 
 func readSmall(path string) ([]byte, error) {
-	// Write refuses a device or a link such as /dev/stdout, so report that before the lock is acquired.
+	// Write replaces whatever is at path, which would destroy a device or a link such as /dev/stdout.
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s isn't a regular file: specify one, like deploy.lease", path)
 	}
@@ -64,7 +63,7 @@ func CheckWritable(path string) error {
 	if err != nil {
 		return fmt.Errorf("can't save the lease to %s: %w", path, errors.Unwrap(err))
 	}
-	return cmp.Or(file.Sync(), file.Close(), os.Remove(file.Name()))
+	return cmp.Or(file.Close(), os.Remove(file.Name()))
 }
 
 // Write saves a lease. It replaces the file atomically and waits until it's on disk.
@@ -77,7 +76,5 @@ func Write(path string, lease locks.Detached) error {
 	if err := privatefile.Write(path, append(text, '\n')); err != nil {
 		return fmt.Errorf("can't save the lease to %s: %w", path, err)
 	}
-
-	disk.Flush(path)
 	return nil
 }
