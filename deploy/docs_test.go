@@ -38,8 +38,7 @@ func TestDocs_MentionOnlyExistingSettings(t *testing.T) {
 	}
 	for _, path := range docFiles(t, "..") {
 		for _, name := range regexp.MustCompile(`\bGATEWAY_[A-Z0-9_]*[A-Z0-9]\b`).FindAllString(read(t, path), -1) {
-			isUpgradeStep := path == "CHANGELOG.md" && name == "GATEWAY_AUDIT_REQUIRED" // a removed setting
-			if !known[name] && !isUpgradeStep {
+			if !known[name] {
 				t.Errorf("%s: unknown setting %s", path, name)
 			}
 		}

@@ -39,19 +39,6 @@ routes: {/orders: {auth: required}}`
 	})
 }
 
-// The previous release appends to this one's segment of successes if it finds no other forwarded requests.
-func TestAudit_FindsAnErrorThatThePreviousReleaseStoredAmongSuccesses(t *testing.T) {
-	t.Parallel()
-	previous, current := startBoth(t, "routes: {/: {auth: required}}", harness.Settings{
-		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
-	})
-
-	success := current.Client(t, uuid.New()).Do(harness.Get("/orders"))
-	previous.UntilAdmin(t, "/audit?path=/orders&status=200", success.Header.Get(harness.RequestIDHeader))
-	refusal := previous.ClientWith(t, "").Do(harness.Get("/orders"))
-	current.UntilAdmin(t, "/audit?path=/orders&status=401", refusal.Header.Get(harness.RequestIDHeader))
-}
-
 func TestAudit_SharesCostsAndUpstreamFailures(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

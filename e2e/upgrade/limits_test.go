@@ -156,7 +156,6 @@ func TestLimits_ShareTheHoldersReserve(t *testing.T) {
 	})
 }
 
-// The previous release has no nested route, because it wouldn't pass limits on to it.
 func TestPreviousRelease_SharesTheCountersOfInheritedLimits(t *testing.T) {
 	t.Parallel()
 	const policy = `
@@ -165,17 +164,16 @@ routes:
   /minute: {auth: required}
   /hour: {auth: required}
   /group: {auth: required, limit_groups: heavy}
+  /minute/a: {timeout: 5m}
+  /hour/a: {timeout: 5m}
+  /group/a: {timeout: 5m}
 `
-	const nested = "  /minute/a: {timeout: 5m}\n  /hour/a: {timeout: 5m}\n  /group/a: {timeout: 5m}\n"
-	secret, redis, api := harness.NewSecret(), harness.StartRedis(t), fixture.StartStaticAPI(t, http.StatusOK, "a page")
-	with := func(policy string) harness.Settings {
-		return harness.Settings{
-			"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "30s",
-			"GATEWAY_UPSTREAM": api, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
-		}
-	}
+	previous, current := startBoth(t, policy, harness.Settings{
+		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
+	})
 
-	gateways := []*harness.Gateway{harness.StartPrevious(t, with(policy)), harness.Start(t, with(policy+nested))}
+	gateways := []*harness.Gateway{previous, current}
 	for _, path := range []string{"/minute/a", "/hour/a", "/group/a"} {
 		want := []int{200, 200, 429, 429}
 		if got := roundRobinStatuses(t, gateways, path, len(want)); !slices.Equal(got, want) {
