@@ -44,7 +44,7 @@ var lockHeaderCases = []struct {
 	},
 	{
 		request: "DELETE /locks/held/lease", others: headerLines("X-Volcano-Job", jobSuccess),
-		header: "X-Volcano-Job-Token", example: holderToken, syntax: uuidPattern,
+		header: "X-Volcano-Lock-Token", example: holderToken, syntax: uuidPattern,
 	},
 	{
 		request: "DELETE /locks/held/lease", others: asHolder + headerLines("X-Volcano-Job", "failed; started=2026-01-01T02:00:04Z"),

@@ -36,9 +36,4 @@ const (
 
 	// HeaderJobReason explains why a run failed.
 	HeaderJobReason = "X-Volcano-Job-Reason"
-
-	// HeaderJobToken carries the lock token, in place of HeaderLockToken, in a release that reports a success. It's
-	// accepted only for the clients of 0.27.0, whose success reports would otherwise get 400. Delete it after 0.28.0,
-	// along with its uses in middleware/internal.
-	HeaderJobToken = "X-Volcano-Job-Token" //nolint:gosec // a header name, not a secret
 )

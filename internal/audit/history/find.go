@@ -97,8 +97,8 @@ func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
 
 // segmentsFor returns the segments that may hold events that match q.
 func segmentsFor(q audit.Query, segments []Segment) []Segment {
-	// 0.27.0 appends all its forwarded requests to a routine segment if there is no Forwarded one. A routine segment is
-	// therefore known to be pure only if it began after a Forwarded one, with a margin for events written late.
+	// Stored data can be mixed: 0.27.0 appended all its forwarded requests to a routine segment if there was no Forwarded
+	// one. A routine segment is known to be pure only if it began after a Forwarded one, with a margin for late events.
 	pureSince := int64(math.MaxInt64)
 	for _, s := range segments {
 		if s.class() == audit.Forwarded {

@@ -16,10 +16,6 @@ import (
 // search scans only the segments that began by then.
 const unindexedNote = "unindexed"
 
-// indexesIDs ends the name of each heartbeat, and is written only for 0.27.0. Without it, a 0.27.0 gateway moves the
-// "unindexed" note forward, so searches scan more. Delete it after 0.28.0.
-const indexesIDs = ":ids"
-
 // findByID implements Find for a query with an ID.
 func (h *History) findByID(ctx context.Context, q audit.Query, segments []Segment) (audit.Page, error) {
 	notes, err := h.storage.Notes(ctx)

@@ -47,20 +47,10 @@ func parseJob(c *fiber.Ctx, command *lockcore.Command) (job request.JobRequest, 
 	}
 
 	if job.Event == jobFailed {
-		job.Reason = jobReason(header.Peek(protocol.HeaderJobReason), lockTokens(header, command.Op))
+		job.Reason = jobReason(header.Peek(protocol.HeaderJobReason), header.PeekAll(protocol.HeaderLockToken))
 	}
 	command.Job = lockcore.Job{Marked: job.Event != jobFailed, Period: job.Period, Ago: job.Ago}
 	return job, nil
-}
-
-// lockTokens returns the values of the lock token header. A release that reports a job result may send the token in
-// protocol.HeaderJobToken instead.
-func lockTokens(header *fasthttp.RequestHeader, op lockcore.Op) [][]byte {
-	values := header.PeekAll(protocol.HeaderLockToken)
-	if len(values) == 0 && op == lockcore.Release && len(header.Peek(protocol.HeaderJob)) > 0 {
-		return header.PeekAll(protocol.HeaderJobToken)
-	}
-	return values
 }
 
 // nameWorker applies a default worker name if the client sent none. If the release reports a success, it also sets the

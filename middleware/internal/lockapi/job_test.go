@@ -1,7 +1,6 @@
 package lockapi
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -115,27 +114,6 @@ func TestJob_ValidatesRequests(t *testing.T) {
 		}
 		if command.Job.Marked != c.isMarked || job.Reason != c.reason {
 			t.Errorf("%s: uses the mark: %t, with the reason %q; want %t and %q", name, command.Job.Marked, job.Reason, c.isMarked, c.reason)
-		}
-	}
-}
-
-func TestJobToken_IsUsedOnlyForReportsWithoutALockToken(t *testing.T) {
-	for _, c := range []struct {
-		op      lockcore.Op
-		headers []string // sent in addition to the job token; each header's value is its own name
-		want    string
-	}{
-		{lockcore.Release, []string{protocol.HeaderJob}, protocol.HeaderJobToken},
-		{lockcore.Release, []string{protocol.HeaderJob, protocol.HeaderLockToken}, protocol.HeaderLockToken},
-		{lockcore.Release, nil, ""},
-		{lockcore.Acquire, []string{protocol.HeaderJob}, ""},
-	} {
-		var header fasthttp.RequestHeader
-		for _, name := range append(c.headers, protocol.HeaderJobToken) {
-			header.Set(name, name)
-		}
-		if got := string(bytes.Join(lockTokens(&header, c.op), nil)); got != c.want {
-			t.Errorf("%v with %v takes its token from %q, want %q", c.op, c.headers, got, c.want)
 		}
 	}
 }
@@ -312,6 +290,25 @@ func TestJob_IsNotConfirmedIfTheStoreIgnoresIt(t *testing.T) {
 		if response.StatusCode > 299 || confirmed || !f.store.Commands[0].Job.Marked {
 			t.Errorf("%s: got %d %v %s, want an unconfirmed success and a store command with Job.Marked", method, response.StatusCode, response.Header, body)
 		}
+	}
+}
+
+// Clients up to 0.27.0 report a success this way. After a 400, they record it by acquiring the job's mark.
+func TestJob_ReportWithAJobTokenIsInvalid(t *testing.T) {
+	f := newFixture(t, requesttest.Released)
+	req := httptest.NewRequestWithContext(t.Context(), http.MethodDelete, "/locks/job/lease", nil)
+	req.Header.Set("Authorization", "Bearer "+f.Key)
+	req.Header.Set("X-Volcano-Job-Token", requesttest.LockTokenText)
+	req.Header.Set(protocol.HeaderJob, "succeeded; period=60; started=2026-12-17T02:00:04Z")
+
+	response, err := f.App.Test(req, -1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	body, _ := io.ReadAll(response.Body)
+	_ = response.Body.Close()
+	if response.StatusCode != http.StatusBadRequest || !strings.Contains(string(body), protocol.CodeInvalidRequest) {
+		t.Errorf("release with only X-Volcano-Job-Token: got %d %s, want 400 invalid_request", response.StatusCode, body)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/quota"
 	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
@@ -124,7 +125,7 @@ func recordUnparsed(c *fiber.Ctx, op lockcore.Op) {
 	var command lockcore.Command
 	command.Key, _ = decodeKey(c.Params("key"))
 	if op == lockcore.Renew {
-		command.Owner, _ = lockToken(lockTokens(&c.Request().Header, op))
+		command.Owner, _ = lockToken(c.Request().Header.PeekAll(protocol.HeaderLockToken))
 	}
 	r.SetCommand(command)
 }

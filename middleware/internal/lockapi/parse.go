@@ -42,7 +42,7 @@ func parse(c *fiber.Ctx, op lockcore.Op) (command lockcore.Command, err error) {
 
 	switch op {
 	case lockcore.Acquire, lockcore.Renew, lockcore.Release:
-		if command.Owner, err = lockToken(lockTokens(&c.Request().Header, op)); err != nil {
+		if command.Owner, err = lockToken(c.Request().Header.PeekAll(protocol.HeaderLockToken)); err != nil {
 			return command, err
 		}
 	case lockcore.ForceRelease:

@@ -24,9 +24,6 @@ const (
 	maxSearchedTokens = 16
 )
 
-// tokenHeaders lists the headers that can carry a lock token.
-var tokenHeaders = [...]string{protocol.HeaderLockToken, protocol.HeaderJobToken}
-
 // externalIDs holds the ids that other systems assigned to a request. They may contain secrets, so log them only
 // through addIDs, which masks them.
 type externalIDs struct {
@@ -36,7 +33,7 @@ type externalIDs struct {
 	IsFromProxy bool     // true if the request's X-Request-Id came from a trusted proxy
 	response    string   // the response's X-Request-Id
 	trace       string   // the trace id
-	tokens      []string // the request's lock token and job token
+	tokens      []string // the values of the request's lock token header
 	bearer      []byte   // the request's Bearer token, possibly unverified; nil if there is no X-Request-Id
 }
 
@@ -56,20 +53,16 @@ func (r *Record) readIDs(h *fasthttp.RequestHeader) {
 		r.ExternalIDs.trace = requestid.TraceID(TraceHeaders{h}.Get("traceparent"))
 	}
 
-	for _, name := range tokenHeaders {
-		for _, token := range h.PeekAll(name) {
-			r.ExternalIDs.tokens = append(r.ExternalIDs.tokens, string(token))
-		}
+	for _, token := range h.PeekAll(protocol.HeaderLockToken) {
+		r.ExternalIDs.tokens = append(r.ExternalIDs.tokens, string(token))
 	}
 }
 
 // isLockToken reports whether the request sends id as a lock token.
 func isLockToken(h *fasthttp.RequestHeader, id string) bool {
-	for _, name := range tokenHeaders {
-		for _, token := range h.PeekAll(name) {
-			if bytes.EqualFold(token, []byte(id)) {
-				return true
-			}
+	for _, token := range h.PeekAll(protocol.HeaderLockToken) {
+		if bytes.EqualFold(token, []byte(id)) {
+			return true
 		}
 	}
 	return false
@@ -119,8 +112,8 @@ func unlessRepeated(id string, e *audit.Event) string {
 	return id
 }
 
-// withoutSecrets returns a version of id that is safe to log. It returns "" if id contains the request's lock token or
-// job token, which would let anyone reading the log take over the lease.
+// withoutSecrets returns a version of id that is safe to log. It returns "" if id contains the request's lock token,
+// which would let anyone reading the log take over the lease.
 func (r *Record) withoutSecrets(id string) string {
 	if id == "" || len(id) > maxSearchedID || len(r.ExternalIDs.tokens) > maxSearchedTokens {
 		return ""

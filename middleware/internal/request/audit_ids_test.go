@@ -58,7 +58,7 @@ func TestAudit_RecordsCorrelationIDsWithoutSecrets(t *testing.T) {
 		"credentials":            {request: long + jwt, response: "u-" + adoptedKey, isFromProxy: true, want: long + "[token]||u-[token]|"},
 		"an unchecked bearer":    {request: "c-" + unchecked, response: "u-" + unchecked, want: "|c-[token]|u-[token]|"},
 		"the lock token":         {request: long + token, response: traceID, traceparent: traceparent, tokenHeader: protocol.HeaderLockToken, want: "|||"},
-		"the job token":          {request: "try-1-" + traceID, response: "u", isFromProxy: true, tokenHeader: protocol.HeaderJobToken, want: "||u|"},
+		"a token without dashes": {request: "try-1-" + traceID, response: "u", isFromProxy: true, tokenHeader: protocol.HeaderLockToken, want: "||u|"},
 	} {
 		r := &request.Record{Event: audit.Event{RequestID: own, Operation: audit.Forward, Status: http.StatusBadGateway}, Span: test.span}
 		r.ExternalIDs.IsFromProxy = test.isFromProxy
