@@ -5,9 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log"
 	"net/http"
 	"os"
+	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -43,20 +47,62 @@ type scenario struct {
 	Result    string
 	Status    int
 	Returns   *window
+
+	Gateways       int
+	Changes, Tried []int
+}
+
+type suite struct {
+	Responses map[string]response
+	Scenarios []scenario
+	Lists     []struct {
+		Text, Error string
+		URLs        []string
+	}
+}
+
+// readSuite combines the files of the conformance suite.
+func readSuite(t *testing.T) (all suite) {
+	var scenarios []scenario
+	for _, name := range []string{"scenarios.json", "gateways.json"} {
+		all.Scenarios = nil
+		text, err := os.ReadFile("../conformance/" + name)
+		if err := cmp.Or(err, json.Unmarshal(text, &all)); err != nil {
+			t.Fatal(err)
+		}
+		scenarios = append(scenarios, all.Scenarios...)
+	}
+	all.Scenarios = scenarios
+	return all
+}
+
+func gatewayHost(number int) string { return fmt.Sprintf("gw%d.example.com", number) }
+
+func (s scenario) url() (list string) {
+	for i := range max(1, s.Gateways) {
+		list += "https://" + gatewayHost(i+1) + ","
+	}
+	return strings.TrimSuffix(list, ",")
+}
+
+func TestConformance_Lists(t *testing.T) {
+	for _, list := range readSuite(t).Lists {
+		var got []string
+		client := New(list.Text, "sk-key")
+		client.HTTPClient.Transport = transport(func(r *http.Request) (*http.Response, error) {
+			got = append(got, strings.TrimSuffix(r.URL.String(), "/locks/job"))
+			return nil, errors.New("connection refused")
+		})
+
+		_, err := client.Get(t.Context(), "job")
+		if !slices.Equal(got, list.URLs) || list.Error != "" && err.Error() != "job: "+list.Error {
+			t.Errorf("New(%q): got requests to %q and error %q, want %q and %q", list.Text, got, err, list.URLs, list.Error)
+		}
+	}
 }
 
 func TestConformance(t *testing.T) {
-	text, err := os.ReadFile("../conformance/scenarios.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var suite struct {
-		Responses map[string]response
-		Scenarios []scenario
-	}
-	if err := json.Unmarshal(text, &suite); err != nil {
-		t.Fatal(err)
-	}
+	suite := readSuite(t)
 	for _, s := range suite.Scenarios {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Setenv("LOCKS_HELD", s.LocksHeld)
@@ -82,7 +128,8 @@ func (s scenario) play(t *testing.T, responses map[string]response) {
 	gateway := &scriptedGateway{t: t, start: time.Now(), ttl: ttl, once: s.Once + s.Every/2, overdue: overdue, tokens: map[string]string{}, steps: s.Requests, responses: responses}
 	gateway.newKey = s.NewKey
 	gateway.slots = s.Slots
-	client := newClient("https://gateway.example.com", func() (string, error) { return gateway.key(), nil })
+	gateway.gateways = s.Gateways
+	client := newClient(s.url(), func() (string, error) { return gateway.key(), nil })
 	client.HTTPClient = &http.Client{Transport: gateway}
 	var offset atomic.Int64
 	client.wallClock = func() time.Time { return time.Now().Add(time.Duration(offset.Load())) }
@@ -90,7 +137,7 @@ func (s scenario) play(t *testing.T, responses map[string]response) {
 		time.AfterFunc(seconds(clock.At), func() { offset.Add(int64(seconds(clock.Moves))) })
 	}
 
-	warnings := &refusalWarnings{gateway: gateway, expected: s.Warned}
+	warnings := &logChecker{gateway: gateway, expected: s.Warned}
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(warnings) // slog's default logger writes to the log package
 
@@ -114,15 +161,21 @@ func (s scenario) play(t *testing.T, responses map[string]response) {
 	if len(warnings.expected) > 0 {
 		t.Errorf("missing warnings about refused renewals, want them at %v s", warnings.expected)
 	}
+	if !slices.Equal(warnings.changes, s.Changes) {
+		t.Errorf("the client logged changes to the gateways %v, want %v", warnings.changes, s.Changes)
+	}
 }
 
-// refusalWarnings is a log writer that checks when the client warns about refused renewals.
-type refusalWarnings struct {
+var changeLine = regexp.MustCompile(`locks: changed to the gateway gw(\d)\.example\.com error=.*gw\d`)
+
+// logChecker is a log writer that checks when the client warns about refused renewals, and records changes of gateway.
+type logChecker struct {
 	gateway  *scriptedGateway
 	expected []window
+	changes  []int
 }
 
-func (w *refusalWarnings) Write(line []byte) (int, error) {
+func (w *logChecker) Write(line []byte) (int, error) {
 	switch {
 	case !strings.Contains(string(line), "a renewal was refused"):
 	case len(w.expected) == 0:
@@ -130,6 +183,11 @@ func (w *refusalWarnings) Write(line []byte) (int, error) {
 	default:
 		w.gateway.checkTime("the warning was logged", w.expected[0])
 		w.expected = w.expected[1:]
+	}
+
+	if match := changeLine.FindSubmatch(line); match != nil {
+		number, _ := strconv.Atoi(string(match[1]))
+		w.changes = append(w.changes, number)
 	}
 	return len(line), nil
 }
@@ -244,5 +302,11 @@ func (s scenario) checkResult(t *testing.T, err error) {
 	}
 	if !ok {
 		t.Errorf("the call returned error %v, want result %q", err, s.Result)
+	}
+
+	for number := 1; number <= s.Gateways && s.Tried != nil; number++ {
+		if strings.Contains(fmt.Sprint(err), gatewayHost(number)) != slices.Contains(s.Tried, number) {
+			t.Errorf("the call returned error %v, want it to name exactly the gateways %v", err, s.Tried)
+		}
 	}
 }

@@ -14,6 +14,11 @@ type setupError struct{ error }
 
 func (e setupError) Unwrap() error { return e.error }
 
+// keyError means that the client has no usable API key, so it sent nothing.
+type keyError struct{ error }
+
+func (e keyError) Unwrap() error { return e.error }
+
 // noResponseError means that a request failed before its response began.
 type noResponseError struct{ error }
 
@@ -82,7 +87,7 @@ func isUnknownHost(err error) bool {
 
 // hadNoEffect reports whether a failed request is known to have changed nothing.
 func hadNoEffect(err error) bool {
-	if err == nil {
+	if _, inDoubt := errors.AsType[doubtError](err); inDoubt || err == nil {
 		return false
 	}
 	if e, ok := errors.AsType[*Error](err); ok && (e.Status < 500 || e.notApplied) {

@@ -64,17 +64,19 @@ func (l *Lease) jobHeader(text string) string {
 	return text
 }
 
-// addReport adds the result of the run to a release. Call it before each attempt, since the report says how long
-// ago the run ended.
-func (l *Lease) addReport(r request, result string) {
-	ago := l.client.since(l.finished.ended)
-	r.header[headerJob] = l.jobHeader(fmt.Sprintf("%s; started=%s; ago=%.3f", result, timestamp(l.finished.StartedAt), ago.Seconds()))
+// withReport adds the result of the run to a release.
+func (l *Lease) withReport(r request, result string) request {
 	if l.finished.By != "" {
 		r.header[headerHolder] = l.finished.By
 	}
 	if l.finished.reason != "" {
 		r.header[headerReason] = l.finished.reason
 	}
+
+	return r.beforeEach(func(r *request) {
+		ago := l.client.since(l.finished.ended)
+		r.header[headerJob] = l.jobHeader(fmt.Sprintf("%s; started=%s; ago=%.3f", result, timestamp(l.finished.StartedAt), ago.Seconds()))
+	})
 }
 
 // recordSuccess records the successful run in the job's mark and returns the run's end time on the gateway's clock. If
@@ -108,12 +110,11 @@ func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, 
 
 // reportSuccess releases the lock and asks the gateway to write the mark.
 func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (endedAt time.Time, err error) {
-	r := a.request(http.MethodDelete, newUUID())
+	r := a.withReport(a.request(http.MethodDelete, newUUID()), fmt.Sprintf("succeeded; period=%d", wholeSeconds(a.period)/time.Second))
 	r.timeout = max(shortTimeout, r.timeout)
 	r.onHeader = func(header http.Header) { endedAt, _ = time.Parse(time.RFC3339, header.Get(headerRecorded)) }
 
 	err = a.retrier.retry(ctx, until, func() error {
-		a.addReport(r, fmt.Sprintf("succeeded; period=%d", wholeSeconds(a.period)/time.Second))
 		err := a.client.send(ctx, r, nil)
 		a.maybeReleased = a.maybeReleased || !hadNoEffect(err)
 		return err

@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -25,6 +26,7 @@ func seconds(n float64) time.Duration { return time.Duration(n * float64(time.Se
 // step is a request that a scenario expects, and the response to it.
 type step struct {
 	Send   string
+	To     int
 	At     window
 	Again  bool
 	Prefer string
@@ -49,7 +51,7 @@ type scriptedGateway struct {
 	start           time.Time
 	ttl, once       float64
 	overdue, newKey float64
-	slots           int
+	slots, gateways int
 	responses       map[string]response
 
 	mu        sync.Mutex
@@ -165,6 +167,9 @@ func (g *scriptedGateway) next(r *http.Request) step {
 	if r.Header.Get("Authorization") != "Bearer "+g.key() || operation == "free mark" && r.Header.Get("If-Match") != `"7"` {
 		g.t.Errorf("%s has the wrong Authorization or If-Match header: %v", operation, r.Header)
 	}
+	if g.gateways > 0 && r.URL.Host != gatewayHost(s.To) {
+		g.t.Errorf("%s went to %s, want %s", operation, r.URL.Host, gatewayHost(s.To))
+	}
 	g.checkStandardHeaders(r, operation)
 	if strings.HasSuffix(r.URL.Path, "/lease") {
 		g.checkHeaders(r, s)
@@ -193,7 +198,10 @@ func (g *scriptedGateway) checkRepeat(s step) {
 }
 
 func (g *scriptedGateway) checkStandardHeaders(r *http.Request, operation string) {
-	wanted := map[string]string{"User-Agent": "project-locks-go", "Content-Type": ""}
+	wanted := map[string]string{"User-Agent": "project-locks-go", "Content-Type": "", "X-Volcano-Gateways": ""}
+	if g.gateways > 0 {
+		wanted["X-Volcano-Gateways"] = strconv.Itoa(g.gateways)
+	}
 	if r.ContentLength > 0 {
 		wanted["Content-Type"] = "application/json"
 	}
