@@ -2,6 +2,7 @@ package redisstore
 
 import (
 	"context"
+	"strconv"
 	"sync/atomic"
 
 	"github.com/google/uuid"
@@ -12,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
-const errVolatile = store.Refusal("Locks are granted only to clients on the gateway's machine, because Redis has neither " +
-	"an append-only file nor replication. In Redis, " + redisinfo.EnableAppendOnly + ". " +
+const errVolatile = store.Refusal("Locks are granted only to clients on the gateway's machine that connect to localhost, " +
+	"because Redis has neither an append-only file nor replication. In Redis, " + redisinfo.EnableAppendOnly + ". " +
 	"To accept that a crash can give a lock two owners, set GATEWAY_REDIS_REQUIRE_PERSISTENCE=false instead.")
 
 // persistence is what the gateway knows about whether one primary's leases outlive its process.
@@ -32,8 +33,10 @@ func lacksAppendOnly(found redisinfo.Reply) bool {
 
 // isVolatile reports whether a server is known to have neither an append-only file nor replication. It looks at the
 // backlog, because a newly promoted primary has no replicas yet. A backup tool keeps the backlog active for an hour too.
+// It also looks at the replicas, because some managed services replicate without a backlog.
 func isVolatile(found redisinfo.Reply) bool {
-	return lacksAppendOnly(found) && found["Replication"]["repl_backlog_active"] == "0"
+	replicas, _ := strconv.Atoi(found["Replication"]["connected_slaves"]) // 0 if the field is hidden
+	return lacksAppendOnly(found) && replicas == 0 && found["Replication"]["repl_backlog_active"] == "0"
 }
 
 // notePersistence stores what a reply to INFO says about the primary's persistence.

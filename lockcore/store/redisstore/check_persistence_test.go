@@ -64,15 +64,22 @@ func TestPersistence_ServesAndWarnsAfterAFailover(t *testing.T) {
 	wantRemoteAcquire(t, s, "without a backlog", errVolatile)
 }
 
-func TestPersistence_ServesIfFieldsAreHidden(t *testing.T) {
+func TestPersistence_IsVolatileOnlyIfKnownToLackBoth(t *testing.T) {
 	t.Parallel()
-	for _, found := range []redisinfo.Reply{
-		{},
-		{"Persistence": {"aof_enabled": "0"}},
-		{"Replication": {"repl_backlog_active": "0"}},
+	noFile := map[string]string{"aof_enabled": "0"}
+	for name, test := range map[string]struct {
+		found redisinfo.Reply
+		want  bool
+	}{
+		"everything is hidden":   {found: redisinfo.Reply{}},
+		"replication is hidden":  {found: redisinfo.Reply{"Persistence": noFile}},
+		"persistence is hidden":  {found: redisinfo.Reply{"Replication": {"repl_backlog_active": "0"}}},
+		"managed, replicated":    {found: redisinfo.Reply{"Persistence": noFile, "Replication": {"connected_slaves": "1", "repl_backlog_active": "0"}}},
+		"neither":                {redisinfo.Reply{"Persistence": noFile, "Replication": {"connected_slaves": "0", "repl_backlog_active": "0"}}, true},
+		"neither, with no count": {redisinfo.Reply{"Persistence": noFile, "Replication": {"repl_backlog_active": "0"}}, true},
 	} {
-		if isVolatile(found) {
-			t.Errorf("isVolatile(%v) = true, want false", found)
+		if got := isVolatile(test.found); got != test.want {
+			t.Errorf("%s: isVolatile(%v) = %t, want %t", name, test.found, got, test.want)
 		}
 	}
 }
