@@ -7,36 +7,51 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// addressedConn is a connection to 192.0.2.1.
 type addressedConn struct {
 	net.Conn
-	peer net.Addr
+	own, peer net.Addr
 }
 
 func (c addressedConn) RemoteAddr() net.Addr { return c.peer }
-func (addressedConn) LocalAddr() net.Addr    { return &net.TCPAddr{IP: net.ParseIP("192.0.2.1")} }
+func (c addressedConn) LocalAddr() net.Addr  { return c.own }
+
+type addressedListener struct {
+	net.Listener
+	bound net.Addr
+}
+
+func (l addressedListener) Addr() net.Addr { return l.bound }
 
 func TestIsLocal_ExcludesOtherMachinesAndProxies(t *testing.T) {
 	tcp := func(ip string) net.Addr { return &net.TCPAddr{IP: net.ParseIP(ip)} }
+	all, own, loopback, unix := tcp("::"), tcp("192.0.2.1"), tcp("127.0.0.1"), &net.UnixAddr{}
 	for name, test := range map[string]struct {
-		peer   net.Addr
-		header string
-		http10 bool
-		want   bool
+		bound, to, from net.Addr // bound is nil for an app's listener
+		header          string
+		http10          bool
+		want            bool
 	}{
-		"loopback":                  {peer: tcp("127.0.0.1"), want: true},
-		"IPv6 loopback":             {peer: tcp("::1"), want: true},
-		"the machine's own address": {peer: tcp("192.0.2.1"), want: true},
-		"Unix socket":               {peer: &net.UnixAddr{}, want: true},
-		"another machine":           {peer: tcp("192.0.2.2")},
-		"haproxy":                   {peer: tcp("127.0.0.1"), header: "X-Forwarded-For"},
-		"nginx":                     {peer: &net.UnixAddr{}, header: "X-Real-IP"},
-		"nginx at its defaults":     {peer: tcp("127.0.0.1"), http10: true},
-		"a standard proxy":          {peer: tcp("127.0.0.1"), header: "Forwarded"},
+		"loopback":                    {bound: all, to: loopback, from: loopback, want: true},
+		"IPv6 loopback in an app":     {to: tcp("::1"), from: tcp("::1"), want: true},
+		"a listener on one interface": {bound: own, to: own, from: own, want: true},
+		"Unix socket":                 {to: unix, from: unix, want: true},
+		"another machine":             {bound: own, to: own, from: tcp("192.0.2.2")},
+		"rootless Podman":             {bound: all, to: own, from: own},
+		"rootless Podman and an app":  {to: own, from: own},
+		"a service mesh's sidecar":    {bound: all, to: own, from: tcp("127.0.0.6")},
+		"haproxy":                     {to: loopback, from: loopback, header: "X-Forwarded-For"},
+		"nginx":                       {to: unix, from: unix, header: "X-Real-IP"},
+		"nginx at its defaults":       {to: loopback, from: loopback, http10: true},
+		"a standard proxy":            {to: loopback, from: loopback, header: "Forwarded"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			var conn net.Conn = addressedConn{own: test.to, peer: test.from}
+			if test.bound != nil {
+				conn = &Conn{Conn: conn, listener: Limit(addressedListener{bound: test.bound}, 1)}
+			}
+
 			var c fasthttp.RequestCtx
-			c.Init2(addressedConn{peer: test.peer}, nil, false)
+			c.Init2(conn, nil, false)
 			if test.header != "" {
 				c.Request.Header.Set(test.header, "127.0.0.1")
 			}
@@ -44,7 +59,8 @@ func TestIsLocal_ExcludesOtherMachinesAndProxies(t *testing.T) {
 				c.Request.Header.SetProtocol("HTTP/1.0")
 			}
 			if got := IsLocal(&c); got != test.want {
-				t.Errorf("IsLocal from %v with the header %q = %v, want %v", test.peer, test.header, got, test.want)
+				t.Errorf("IsLocal from %v to %v on the listener %v, with the header %q = %v, want %v",
+					test.from, test.to, test.bound, test.header, got, test.want)
 			}
 		})
 	}
