@@ -26,6 +26,15 @@ func (w *worker) unconfirmed(t *testing.T, s *redisStore, op lockcore.Op, primar
 
 func wantUnconfirmed(t *testing.T, s *redisStore, call *batcher.Call, primary *redistest.Server) {
 	t.Helper()
+	const advice = "if another server was promoted, connect to that one"
+	if err := decideUnblocked(t, s, call, primary); !errors.Is(err, errUnconfirmed) || !strings.Contains(err.Error(), advice) {
+		t.Fatalf("%v without confirmation: got error %v, want %q and the advice %q", call.Command.Op, err, errUnconfirmed, advice)
+	}
+}
+
+// decideUnblocked runs a call, and ends its WAIT command early, as if it had timed out.
+func decideUnblocked(t *testing.T, s *redisStore, call *batcher.Call, primary *redistest.Server) error {
+	t.Helper()
 	result, client := make(chan error, 1), primary.Client(t)
 	go func() { _, err := s.Decide(t.Context(), call.Charge, call.Command); result <- err }()
 	testkit.Eventually(t, "the operation ends", func() bool {
@@ -34,10 +43,7 @@ func wantUnconfirmed(t *testing.T, s *redisStore, call *batcher.Call, primary *r
 		}
 		return len(result) == 1
 	})
-	const advice = "if another server was promoted, connect to that one"
-	if err := <-result; !errors.Is(err, errUnconfirmed) || !strings.Contains(err.Error(), advice) {
-		t.Fatalf("%v without confirmation: got error %v, want %q and the advice %q", call.Command.Op, err, errUnconfirmed, advice)
-	}
+	return <-result
 }
 
 var waitingClient = regexp.MustCompile(`(?m)^id=(\d+) .* flags=b .* cmd=wait `)

@@ -23,6 +23,8 @@ const (
 		redisinfo.EnableAppendOnly
 	oneReplicaWarning = "Redis has only one working replica, so a network partition can give a lock two owners: " +
 		"a second replica prevents that" + acceptUnconfirmed
+	laggingWarning = "Redis's replicas are far behind, so locks are granted without confirmation and a failover can give a lock " +
+		"two owners: avoid failovers until they catch up, and look for heavy writes, a slow network or overloaded replicas"
 	forbiddenWaitWarning = "Redis forbids WAIT, so no replica confirms locks and a network partition can give a lock two owners: " +
 		"let the gateway's user run WAIT" + acceptUnconfirmed
 
@@ -75,8 +77,10 @@ func (r *replication) warning() string {
 	switch state := r.state(); {
 	case state == oneReplica:
 		return oneReplicaWarning
-	case state.waits() && r.forbidsWait.Load():
+	case state.hasSpare() && r.forbidsWait.Load():
 		return forbiddenWaitWarning
+	case r.isTooFarBehind():
+		return laggingWarning
 	}
 	return ""
 }

@@ -22,15 +22,19 @@ var replicasScript = clockScript + replicasSource
 // Waiting keeps a primary that was cut off from granting locks that its successor grants too. But no holder may lose
 // its lock because one replica fails, so a primary waits only if it has a spare:
 //
-//	State       Replicas                                                            Lock operations
-//	none, one   fewer than two, only one responds, or they closed their connections  go on unconfirmed
-//	confirming  two have reported recently, and one responds                         wait for one
-//	silent      they were confirming and all fell silent, and none has returned      wait, and so fail
+//	State       Replicas                                                                 Lock operations
+//	none, one   fewer than two, only one responds, or they closed their connections      go on unconfirmed
+//	confirming  two have reported recently, and one responds                             wait for one
+//	lagging     like confirming, but their reports keep showing that all are behind      go on unconfirmed
+//	silent      they were confirming or lagging, all fell silent, and none has returned  wait, and so fail
 //
 // Replicas that fall silent together may be on the other side of a partition, where one gets promoted. Nothing short of
 // a replica's return disproves that, so the silent state has no time limit and doesn't exempt renewals. It outlasts the
 // replicas' connections, which Redis drops after a minute. If they disappear while no gateway is watching, they may
 // have been dropped too, so that also counts as silence.
+//
+// Lagging replicas confirm nothing in time, so waiting would cost every holder its lock. Their reports prove that they
+// still follow this primary, so none of them has been promoted.
 //
 // replicas.lua applies the rule and records the state on the primary, where a restarted gateway finds it.
 type replicaState string
@@ -39,10 +43,14 @@ const (
 	noReplica  replicaState = "none"
 	oneReplica replicaState = "one"
 	confirming replicaState = "confirming"
+	lagging    replicaState = "lagging"
 	silent     replicaState = "silent"
 )
 
 func (s replicaState) waits() bool { return s == confirming || s == silent }
+
+// hasSpare reports whether the primary has enough replicas for confirmation, whether or not they're working.
+func (s replicaState) hasSpare() bool { return s.waits() || s == lagging }
 
 const (
 	// avoidSlotFor is how long a primary's record stays in its second hash slot after a redirect from the first.
@@ -51,6 +59,9 @@ const (
 	// watchedFor is how long after a check the gateway counts as watching the primary. It spans two probes, and is below
 	// UNWATCHED in replicas.lua.
 	watchedFor = 25 * time.Second
+
+	// lagKnownFor is how long after a check the gateway assumes that the replicas are still lagging.
+	lagKnownFor = time.Second
 )
 
 // replication is what the gateway knows about one primary's replicas. It's updated by a replicaCheck, which travels
@@ -61,6 +72,8 @@ type replication struct {
 	checked     wait.LastTime // time of the last successful check
 	redirected  wait.LastTime // time of the last check that Redis redirected to another node
 	forbidsWait atomic.Bool   // true if Redis refused the last WAIT command
+	missedWait  atomic.Bool   // true if the last WAIT command ended without a confirmation
+	loggedLag   wait.LastTime // when laggingWarning was last logged
 }
 
 // replicationAt returns what is known about the primary at addr, which is empty outside a cluster.
@@ -87,15 +100,30 @@ func (r *replication) watchedID() string {
 	return id
 }
 
+// isTooFarBehind reports whether the replicas are lagging by more than this gateway waits. With a long timeout, lagging
+// replicas may still confirm in time.
+func (r *replication) isTooFarBehind() bool { return r.state() == lagging && r.missedWait.Load() }
+
+// shouldWait reports whether the next pipeline should wait for a replica. An idle gateway waits even if the replicas
+// were lagging, because they may have caught up and been cut off since. If they still lag, the check excuses them.
+func (r *replication) shouldWait() bool {
+	if r.isTooFarBehind() {
+		return !r.checked.IsWithin(lagKnownFor)
+	}
+	return r.state().hasSpare()
+}
+
 // isCheckDue reports whether the next pipeline should carry a check. In the silent state every one does, so that its
-// errors can include the remedy and so that the remedy works immediately.
+// errors can include the remedy and so that the remedy works immediately. So does every pipeline that waits for lagging
+// replicas, because only a check can excuse them.
 func (r *replication) isCheckDue() bool {
-	return !r.checked.IsWithin(checkInterval) || r.state() == silent
+	state := r.state()
+	return !r.checked.IsWithin(checkInterval) || state == silent || (state == lagging && r.shouldWait())
 }
 
 // replicasNeeded returns how many replicas have to confirm the next lock operation on a primary.
 func (s *redisStore) replicasNeeded(r *replication) int {
-	if r.state().waits() {
+	if r.shouldWait() {
 		return 1
 	}
 	return max(0, s.config.MinReplicas)
@@ -150,6 +178,7 @@ func (r *replication) update(c *confirmation) {
 	if c.wait != nil {
 		if err := c.wait.Err(); err == nil || isForbidden(err) {
 			r.forbidsWait.Store(err != nil)
+			r.missedWait.Store(err == nil && c.wait.Val() == 0)
 		}
 	}
 	if c.replicas == nil {
@@ -164,4 +193,20 @@ func (r *replication) update(c *confirmation) {
 	if redis.HasErrorPrefix(c.replicas.Err(), "ASK") {
 		r.redirected.Note()
 	}
+}
+
+// noteConfirmation stores what a pipeline revealed about the primary at addr. A lag may be over before anyone sees its
+// warning in the status, so it's logged too.
+func (s *redisStore) noteConfirmation(addr string, c *confirmation) {
+	known := s.replicationAt(addr)
+	known.update(c)
+	if !known.isTooFarBehind() || !known.loggedLag.OncePer(time.Minute) {
+		return
+	}
+
+	log := s.log
+	if addr != "" {
+		log = log.With("primary", addr)
+	}
+	log.Warn(laggingWarning)
 }
