@@ -9,7 +9,9 @@ import (
 	"log"
 	"os"
 	"regexp"
+	"strings"
 
+	"github.com/project-locks/gateway/clients/go/urllist"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
@@ -19,10 +21,10 @@ var ErrUnset = errors.New("LOCKS_URL or LOCKS_KEY is not set. " +
 	"Set LOCKS_URL to the gateway's address and LOCKS_KEY to a key from gateway key create. " +
 	"To read the key from a file, set LOCKS_KEY_FILE instead. If you use gateway dev, just run: source gateway-data/env")
 
-// httpScheme matches the start of a valid LOCKS_URL. The lock and registry clients validate the rest of the URL.
+// httpScheme matches the start of a valid LOCKS_URL.
 var httpScheme = regexp.MustCompile(`(?i)^https?://`)
 
-// Read returns the gateway's URL and either a key or the path of a key file.
+// Read returns the gateway's URL, which may be a list, and either a key or the path of a key file.
 func Read(env cli.Env) (url, key, keyFile string, err error) {
 	for _, name := range []string{"LOCKS_URL", cli.KeyVariable, "LOCKS_KEY_FILE"} {
 		if err := input.CheckLiteral(input.Clean(env.Environ[name])); err != nil {
@@ -35,9 +37,11 @@ func Read(env cli.Env) (url, key, keyFile string, err error) {
 	key = input.Clean(env.Environ[cli.KeyVariable])
 	keyFile = input.Clean(env.Environ["LOCKS_KEY_FILE"])
 
+	if err := checkURL(url); url != "" && err != nil {
+		return "", "", "", fmt.Errorf("LOCKS_URL: %w", err)
+	}
+
 	switch {
-	case url != "" && !httpScheme.MatchString(url): // don't echo the value, in case it's an API key set by mistake
-		return "", "", "", errors.New("LOCKS_URL: must start with http:// or https://, as in http://localhost:8080")
 	case url != "" && key != "":
 		return url, key, "", nil
 	case url != "" && keyFile != "":
@@ -49,4 +53,18 @@ func Read(env cli.Env) (url, key, keyFile string, err error) {
 		return "", "", "", errors.New("LOCKS_KEY is not set: gateway run doesn't pass it on to its command, so the command must set it")
 	}
 	return "", "", "", ErrUnset
+}
+
+// checkURL validates a URL or a list of them. It doesn't echo the value, in case it's an API key set by mistake.
+func checkURL(text string) error {
+	if !strings.Contains(text, ",") && !httpScheme.MatchString(text) {
+		return errors.New("must start with http:// or https://, as in http://localhost:8080")
+	}
+	_, err := urllist.Parse(text)
+	return err
+}
+
+// Failover describes a change to another of the gateways in LOCKS_URL.
+func Failover(host string, reason error) string {
+	return fmt.Sprintf("changed to the gateway %s: %v", host, reason)
 }

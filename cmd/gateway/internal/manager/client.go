@@ -15,12 +15,13 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/clients/go/dialer"
+	"github.com/project-locks/gateway/clients/go/urllist"
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/protocol"
 )
@@ -53,23 +54,26 @@ func IsNotManager(err error) bool {
 
 // Client calls the registry through a gateway.
 type Client struct {
-	base, key string
-	http      http.Client
+	urls    []string
+	current atomic.Int64 // index of the URL that calls try first
+	key     string
+	http    http.Client
+
+	onFailover func(host string, reason error)
 }
 
-// New returns a client that authenticates with a manager key. Errors quote neither the key nor the URL, because a user
-// who swapped the two would otherwise see the key printed.
-func New(gatewayURL, key string) (*Client, error) {
-	u, err := url.Parse(gatewayURL)
-	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
-	if !isHTTP || u.Host == "" {
-		return nil, errors.New("LOCKS_URL: not an http or https URL; use something like https://api.example.com")
+// newClient returns a client that authenticates with a manager key. Errors quote neither the key nor the URL, because a
+// user who swapped the two would otherwise see the key printed.
+func newClient(gatewayURL, key string, onFailover func(host string, reason error)) (*Client, error) {
+	urls, err := urllist.Parse(gatewayURL)
+	if err != nil {
+		return nil, fmt.Errorf("LOCKS_URL: %w", err)
 	}
 	if key == "" || strings.ContainsFunc(key, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return nil, errors.New("LOCKS_KEY or LOCKS_KEY_FILE: not a key; it must be ASCII with no spaces, like sk-eyJhbGci")
 	}
 
-	c := &Client{base: u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/") + "/registry", key: key}
+	c := &Client{urls: urls, key: key, onFailover: onFailover}
 	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:errcheck,forcetypeassert // the type is known
 	transport.MaxIdleConnsPerHost = MaxConcurrentCalls
 	transport.DialContext = dialer.DialContext
@@ -106,8 +110,9 @@ func (c *Client) do(ctx context.Context, r call) error {
 	return nil
 }
 
-func (c *Client) attempt(ctx context.Context, r call) error {
-	request, err := c.newRequest(ctx, r)
+// attemptAt sends a call to the gateway at base.
+func (c *Client) attemptAt(ctx context.Context, base string, r call) error {
+	request, err := c.newRequest(ctx, base, r)
 	if err != nil {
 		return err
 	}
@@ -133,7 +138,7 @@ func (c *Client) attempt(ctx context.Context, r call) error {
 	return nil
 }
 
-func (c *Client) newRequest(ctx context.Context, r call) (*http.Request, error) {
+func (c *Client) newRequest(ctx context.Context, base string, r call) (*http.Request, error) {
 	var body []byte
 	if r.body != nil {
 		var err error
@@ -142,7 +147,7 @@ func (c *Client) newRequest(ctx context.Context, r call) (*http.Request, error) 
 		}
 	}
 
-	request, err := http.NewRequestWithContext(ctx, r.method, c.base+r.path, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, r.method, base+"/registry"+r.path, bytes.NewReader(body))
 	if err != nil {
 		return nil, mask.HTTPError(err)
 	}

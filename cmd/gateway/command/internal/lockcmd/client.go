@@ -10,11 +10,14 @@ import (
 // newClient returns a lock client configured from the environment.
 func newClient(env cli.Env) (*locks.Client, error) {
 	url, key, keyFile, err := clientenv.Read(env)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case key != "":
-		return locks.New(url, key), nil
 	}
-	return locks.NewWithKeyFile(url, keyFile), nil
+
+	client := locks.New(url, key)
+	if key == "" {
+		client = locks.NewWithKeyFile(url, keyFile)
+	}
+	client.OnFailover = func(host string, reason error) { env.Warn([]string{clientenv.Failover(host, reason)}) }
+	return client, nil
 }

@@ -101,7 +101,7 @@ var Commands = []cli.Command{
 }
 
 var clientVariables = []cli.Variable{
-	{Name: "LOCKS_URL", Meaning: "address of the gateway"},
+	{Name: "LOCKS_URL", Meaning: "address of the gateway, or of several, separated by commas"},
 	{Name: cli.KeyVariable, Meaning: "a key from gateway key create"},
 	{Name: "LOCKS_KEY_FILE", Meaning: "file containing the key, instead of LOCKS_KEY"},
 }

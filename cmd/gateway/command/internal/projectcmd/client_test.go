@@ -18,6 +18,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/devdata"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
 var managerCommands = []string{
@@ -186,4 +187,36 @@ func TestProjectCommands_SayThatTheyNeedARegistry(t *testing.T) {
 	for _, environ := range []map[string]string{nil, {"LOCKS_URL": "http://" + g.PublicListener.Addr().String(), "LOCKS_KEY": g.Key}} {
 		clitest.Terminal{T: t, App: app, Environ: environ}.Fails("project show acme", "this command needs a registry", "gateway policy explain --project")
 	}
+}
+
+func TestManager_UsesTheNextGatewayOfAList(t *testing.T) {
+	_, s := clitest.StartRegistry(t, app, nil)
+	cutOff := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
+	defer cutOff.Close()
+	down := redistest.FreeAddr(t)
+	failing := "http://" + down + "," + cutOff.URL
+
+	s.Environ["LOCKS_URL"] = failing + "," + s.Environ["LOCKS_URL"]
+	if got := s.Run("project", "add", "acme"); got.Err != nil || strings.Count(got.Stderr, "changed to the gateway") != 1 {
+		t.Errorf("gateway project add with two of three gateways failing: want success and one warning, got\n%s", got)
+	}
+
+	s.Environ["LOCKS_URL"] = failing
+	s.Fails("project list", "no gateway is available", down, cutOff.Listener.Addr().String())
+}
+
+func TestManager_DoesNotSendAChangeToASecondGateway(t *testing.T) {
+	s := clitest.TerminalAt(t, app, func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodGet {
+			panic(http.ErrAbortHandler)
+		}
+		fmt.Fprint(w, clitest.EmptyList)
+	})
+	second := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		t.Errorf("the second gateway received %s %s, want no request", r.Method, r.URL)
+	}))
+	defer second.Close()
+
+	s.Environ["LOCKS_URL"] += "," + second.URL
+	s.Fails("key issue "+cli.ExampleProject, "no response from")
 }

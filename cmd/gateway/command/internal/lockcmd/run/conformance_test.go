@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -46,8 +47,11 @@ type scenario struct {
 	Requests              []step
 	Told, Returns         *window
 	Warned                []window
+	Gateways              int
+	Changes               []int
 
 	stderrTakes float64 // how long each write to stderr blocks, in seconds
+	grace       float64 // --grace, in seconds
 }
 
 type work struct {
@@ -58,6 +62,7 @@ type work struct {
 
 type step struct {
 	Send, Get, Reason string
+	To                int
 	At                window
 	After, Until      float64
 }
@@ -118,16 +123,37 @@ var blockedStderr = scenario{
 	Requests: []step{{Send: "acquire", Get: "granted"}, {Send: "release", At: window{2, 13}, Get: "released"}},
 }
 
-func TestConformance(t *testing.T) {
-	var suite struct {
-		Responses map[string]response
-		Scenarios []scenario
-	}
-	text, err := os.ReadFile("../../../../../../clients/conformance/scenarios.json")
-	if err := cmp.Or(err, json.Unmarshal(text, &suite)); err != nil {
+// failoverWithLongestGrace checks the guarantee for a list of gateways where it leaves the least time.
+var failoverWithLongestGrace = scenario{
+	Name: "keeps its command running if the gateway freezes, even with the longest grace period", grace: 5,
+	Gateways: 2, TTL: 15, Work: work{Takes: 11}, OnWait: true, Result: "ok", Changes: []int{2},
+	Requests: []step{
+		{Send: "acquire", To: 1, Get: "granted"},
+		{Send: "renew", To: 1, At: window{4.5, 5.5}, Get: "no response"},
+		{Send: "renew", To: 2, At: window{7.5, 8.5}, Get: "renewed"},
+		{Send: "release", To: 2, At: window{11, 11}, Get: "released"},
+	},
+}
+
+type suite struct {
+	Responses map[string]response
+	Scenarios []scenario
+}
+
+func readSuite(t *testing.T, name string) (s suite) {
+	text, err := os.ReadFile("../../../../../../clients/conformance/" + name)
+	if err := cmp.Or(err, json.Unmarshal(text, &s)); err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range append(suite.Scenarios, lateSignal, signalAfterSuccess, signalAfterMark, blockedStderr) {
+	return s
+}
+
+func TestConformance(t *testing.T) {
+	suite, several := readSuite(t, "scenarios.json"), readSuite(t, "gateways.json")
+	maps.Copy(suite.Responses, several.Responses)
+	own := []scenario{lateSignal, signalAfterSuccess, signalAfterMark, blockedStderr, failoverWithLongestGrace}
+
+	for _, s := range slices.Concat(suite.Scenarios, several.Scenarios, own) {
 		if s.WallClock != nil || s.Work.IgnoresLoss {
 			continue // only the client's own tests can move its clock, and a command can't ignore SIGKILL
 		}
@@ -188,6 +214,11 @@ func (p *player) play() {
 	if p.Position == 3 && !strings.Contains(said, ", 3rd in line, ") {
 		p.t.Errorf("gateway run: got stderr %q, want it to report third place in the queue", said)
 	}
+	for _, number := range p.Changes {
+		if want := "changed to the gateway " + gatewayHost(number); !r.Quiet && !strings.Contains(said, want) {
+			p.t.Errorf("gateway run: got stderr %q, want it to contain %q", said, want)
+		}
+	}
 	if p.Returns != nil {
 		p.checkTime("exit", p.Returns)
 	}
@@ -208,9 +239,15 @@ func (p *player) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
+func gatewayHost(number int) string { return "gw" + strconv.Itoa(number) + ".example.com" }
+
 func (p *player) client() *locks.Client {
+	var url string
+	for i := range max(1, p.Gateways) {
+		url += "https://" + gatewayHost(i+1) + ","
+	}
 	if p.NewKey == 0 {
-		return locks.New("https://gateway.example.com", "sk-key")
+		return locks.New(url, "sk-key")
 	}
 	file := filepath.Join(p.t.TempDir(), "key")
 	write := func(key string) {
@@ -220,14 +257,14 @@ func (p *player) client() *locks.Client {
 	}
 	write("sk-key")
 	time.AfterFunc(seconds(p.NewKey), func() { write("sk-new") })
-	return locks.NewWithKeyFile("https://gateway.example.com", file)
+	return locks.NewWithKeyFile(url, file)
 }
 
 func (s scenario) options() Options {
 	o := Options{
 		Name: "nightly-report", Command: []string{"report.sh"}, Quiet: !s.OnWait, BusyExit: 75,
 		TTL: seconds(s.TTL), Wait: NoWaitGiven, Once: seconds(s.Once), Timeout: seconds(s.WorkTimeout),
-		Every: seconds(s.Every), Overdue: seconds(s.Overdue), Slots: s.Slots,
+		Every: seconds(s.Every), Overdue: seconds(s.Overdue), Slots: s.Slots, Grace: seconds(s.grace),
 	}
 	o.TTL = cmp.Or(o.TTL, o.DefaultTTL())
 	if s.Wait != nil {
@@ -298,6 +335,9 @@ func (p *player) RoundTrip(r *http.Request) (*http.Response, error) {
 		operation = "report success"
 	}
 	s := p.next(operation)
+	if s.To > 0 && r.URL.Host != gatewayHost(s.To) {
+		p.t.Errorf("%s went to %s, want %s", operation, r.URL.Host, gatewayHost(s.To))
+	}
 	if reason := r.Header.Get("X-Volcano-Job-Reason"); s.Reason != "" && reason != s.Reason {
 		p.t.Errorf("%s has the reason %q, want %q", operation, reason, s.Reason)
 	}

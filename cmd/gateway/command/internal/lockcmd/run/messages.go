@@ -7,6 +7,7 @@ import (
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/internal/clientenv"
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/text/humanize"
 )
@@ -59,6 +60,10 @@ func (r *lockedRun) saySkipped(other locks.Run, waited time.Duration) {
 func (r *lockedRun) sayRefusal(reason error, left time.Duration) {
 	untilStop := max(0, left-r.Grace).Truncate(time.Second)
 	r.say("a renewal was refused, so the command will be stopped in %v unless the cause is fixed: %v", untilStop, reason)
+}
+
+func (r *lockedRun) noteFailover(host string, reason error) {
+	r.note("%s", clientenv.Failover(host, reason))
 }
 
 // withOutageAdvice returns reason, followed by advice on how to survive longer outages.

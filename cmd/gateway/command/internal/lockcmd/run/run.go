@@ -19,7 +19,7 @@ type lockedRun struct {
 	client *locks.Client
 	holder holder
 
-	writing sync.Mutex // guards stderr, since refused renewals are reported from another goroutine
+	writing sync.Mutex // guards stderr, since refused renewals and changes of gateway are reported from other goroutines
 	stderr  io.Writer
 }
 
@@ -102,6 +102,8 @@ func (r *lockedRun) run(ctx context.Context) int {
 
 // withLock calls work while holding the lock. It uses the client's Every, Once or WithLock method, depending on the options.
 func (r *lockedRun) withLock(ctx context.Context, work func(context.Context, *locks.Lease) error) (locks.Run, error) {
+	r.client.OnFailover = r.noteFailover
+
 	options := []locks.Option{locks.TTL(r.TTL), locks.Grace(r.Grace), locks.Holder(r.holderName()), locks.OnRefusal(r.sayRefusal)}
 	if r.Wait != NoWaitGiven {
 		options = append(options, locks.Wait(r.Wait))
