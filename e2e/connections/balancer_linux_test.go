@@ -3,6 +3,7 @@ package connections
 import (
 	"crypto/tls"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"sync"
@@ -102,9 +103,10 @@ func (b *balancer) open() error {
 	return nil
 }
 
-// dropPackets starts or stops dropping all packets sent to a listener. Open connections aren't affected.
-func dropPackets(listener net.Listener, drop bool) error {
-	raw, err := listener.(syscall.Conn).SyscallConn() //nolint:errcheck // it's a TCP listener
+// dropPackets starts or stops dropping all packets sent to a TCP listener or connection. A listener's open
+// connections aren't affected.
+func dropPackets(socket io.Closer, drop bool) error {
+	raw, err := socket.(syscall.Conn).SyscallConn() //nolint:errcheck // it's a TCP socket
 	if err != nil {
 		return err
 	}

@@ -28,16 +28,17 @@ type balancerConfig int
 
 const (
 	noBalancer        balancerConfig = iota // a single gateway
-	documentedHAProxy                       // haproxy, configured as in docs/locks-only.md
+	documentedHAProxy                       // haproxy, configured as in docs/production.md
 	oneBackend                              // the same, but without preferring gateways that can reach the store
 )
 
-// deployment is a set of gateways that share one Redis and forward to an API.
+// deployment is a set of gateways that share one store and forward to an API.
 type deployment struct {
 	t        *testing.T
 	url, key string
 	secret   string
-	redis    string // Redis address
+	store    string // the store's address
+	storeURL func(link *redistest.Proxy) string
 	gateways []*deployedGateway
 	patches  atomic.Int64 // number of PATCH requests that have reached the API
 
@@ -51,24 +52,29 @@ type deployedGateway struct {
 	settings       harness.Settings
 	openFiles      int // ulimit -n; 0 inherits the test's limit
 	address, admin string
-	link           *redistest.Proxy // this gateway's own proxy to Redis
+	link           *redistest.Proxy // this gateway's own proxy to the store
 	process        *harness.Process
 	log            *testkit.Log
 }
 
 // newDeployment starts Redis and returns a deployment with no gateways.
 func newDeployment(t *testing.T) *deployment {
+	return newDeploymentOn(t, redistest.Start(t).Addr, (*redistest.Proxy).URL)
+}
+
+// newDeploymentOn returns a deployment with no gateways for the store at the given address.
+func newDeploymentOn(t *testing.T, store string, storeURL func(link *redistest.Proxy) string) *deployment {
 	secret := harness.NewSecret()
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
 	must(t, err)
-	return &deployment{t: t, key: key, secret: secret, redis: redistest.Start(t).Addr, client: oneShot}
+	return &deployment{t: t, key: key, secret: secret, store: store, storeURL: storeURL, client: oneShot}
 }
 
 // addGateway adds a gateway that isn't started yet.
 func (d *deployment) addGateway(binary, upstream string) *deployedGateway {
-	g := &deployedGateway{binary: binary, address: freeAddress(d.t), admin: freeAddress(d.t), link: redistest.StartProxy(d.t, d.redis)}
+	g := &deployedGateway{binary: binary, address: freeAddress(d.t), admin: freeAddress(d.t), link: redistest.StartProxy(d.t, d.store)}
 	g.settings = harness.Settings{
-		"GATEWAY_ADDR": g.address, "GATEWAY_ADMIN_ADDR": g.admin, "GATEWAY_STORE": g.link.URL(),
+		"GATEWAY_ADDR": g.address, "GATEWAY_ADMIN_ADDR": g.admin, "GATEWAY_STORE": d.storeURL(g.link),
 		"GATEWAY_JWT_SECRET": d.secret, "GATEWAY_PROXY_AUTH": "optional", "GATEWAY_UPSTREAM": upstream,
 		"GATEWAY_SHUTDOWN_TIMEOUT": "18s", // lasts from the fault until after `gateway run` would stop its command
 	}
@@ -120,7 +126,7 @@ func (g *deployedGateway) start(t *testing.T) {
 
 // startHAProxy starts haproxy with the configuration from the checkout's manual and returns its address.
 func (d *deployment) startHAProxy(balancer balancerConfig) string {
-	page, err := os.ReadFile(*source + "/docs/locks-only.md")
+	page, err := os.ReadFile(*source + "/docs/production.md")
 	must(d.t, err)
 	_, config, _ := strings.Cut(string(page), "haproxy.cfg <<'END'\n")
 	config, _, _ = strings.Cut(config, "END\n")
@@ -133,7 +139,8 @@ func (d *deployment) startHAProxy(balancer balancerConfig) string {
 		return g.address + " port " + g.admin[strings.LastIndex(g.admin, ":")+1:]
 	}
 	config = strings.NewReplacer(
-		"127.0.0.1:8000", address, "127.0.0.1:8080 port 9090", server(d.gateways[0]), "127.0.0.1:8081 port 9091", server(d.gateways[1]),
+		"127.0.0.1:8443 ssl crt site.pem", address,
+		"127.0.0.1:8080 port 9090", server(d.gateways[0]), "127.0.0.1:8081 port 9091", server(d.gateways[1]),
 	).Replace(config)
 
 	cmd := exec.CommandContext(d.t.Context(), testkit.Program(d.t, "haproxy"), "-db", "-f", harness.WriteFile(d.t, "haproxy.cfg", config)) //nolint:gosec // our own arguments

@@ -9,6 +9,11 @@
 // configuration. In some, one of several gateways loses its connection to the store. In others, a lone gateway
 // restarts.
 //
+// In listed_linux_test.go, the clients list two gateways and there is no balancer. The first gateway fails in one of
+// five ways, on Redis and on PostgreSQL:
+//
+//	make faults ONLY=connections/listed
+//
 // The scenarios in hung_linux_test.go are randomly generated. The gateway has few file descriptors, and customers keep
 // sending requests to an upstream that hangs. Every holder must keep its lock, a new worker must be able to acquire
 // one, and a healthy upstream must stay available. Half of the scenarios start by opening more subscriptions than the

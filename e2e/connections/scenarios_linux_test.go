@@ -18,6 +18,9 @@ type scenario struct {
 	withoutTLS  bool
 	viaProxy    bool   // the client uses a forward proxy
 	variant     string // special worker behavior; see testdata
+
+	lock string // random by default
+	wait int    // seconds that the worker waits for the lock; 10 by default
 }
 
 // state is one phase of a scenario, which lasts until the next begins. In the zero state, the name resolves to balancer

@@ -61,7 +61,7 @@ func TestConnections_SelectedScenarios(t *testing.T) {
 	// A pattern without "connections/" may be meant for the store faults, so it doesn't have to match here.
 	ran := runMatching(t, *only, randomHungScenarios(newRandom(t), faultSuiteHungCount))
 	if ran == 0 && strings.Contains(*only, "connections/") {
-		t.Errorf("no scenario matches %q: see scenarios_, deployed_, hung_ and stalled_linux_test.go for the names", *only)
+		t.Errorf("no scenario matches %q: see scenarios_, deployed_, listed_, hung_ and stalled_linux_test.go for the names", *only)
 	}
 }
 
@@ -93,6 +93,7 @@ func runMatching(t *testing.T, pattern string, hung []hungScenario) (ran int) {
 
 	runs.Wait() // the other scenarios start gateway processes, which would delay these workers
 	ran += runDeployed(t, selected, programs)
+	ran += runListed(t, selected, programs)
 	ran += runStalled(t, selected, programs)
 	return ran + runHung(t, hung, selected, programs)
 }

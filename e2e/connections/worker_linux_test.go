@@ -2,10 +2,12 @@ package connections
 
 import (
 	"bufio"
+	"cmp"
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io"
+	"math/bits"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -36,7 +38,7 @@ var clientNames = []string{"go", "run", "node", "python"}
 
 // program is a command that uses one client to hold the lock named by $LOCK. It prints "holding" and works until it
 // reads a line from stdin. If it loses the lock, it prints "lost". It resolves names only through the test's name
-// server.
+// server. In the variant "job", it holds the lock for a scheduled job, and prints nothing if that is already done.
 type program struct {
 	client       clients
 	command      []string
@@ -45,7 +47,8 @@ type program struct {
 	gateway      string // path of the checkout's gateway; only for gatewayRun
 }
 
-const runScript = `exec "$0" run "$LOCK" --ttl "${TTL}s" --wait 10s -- sh -c 'trap "echo lost; exit 1" TERM; echo holding; read line'`
+const runScript = `flags="--wait ${WAIT}s"; if [ "$VARIANT" = job ]; then flags="--every 1h --quiet"; fi
+exec "$0" run "$LOCK" --ttl "${TTL}s" $flags -- sh -c 'trap "echo lost; exit 1" TERM; echo holding; read line'`
 
 // buildPrograms returns the programs in the order of clientNames.
 func buildPrograms(t *testing.T) []program {
@@ -92,6 +95,8 @@ func build(t *testing.T, root string, args ...string) string {
 	return path
 }
 
+func (p program) name() string { return clientNames[bits.TrailingZeros(uint(p.client))] } //nolint:gosec // one of four bits
+
 func (p program) takesPartIn(s scenario) bool {
 	return s.except&p.client == 0 && (p.followsProxy || !s.viaProxy)
 }
@@ -111,10 +116,11 @@ type worker struct {
 }
 
 func (p program) start(t *testing.T, s scenario, n *network, key string) *worker {
-	w := &worker{t: t, client: p.client, lock: rand.Text(), exited: make(chan struct{})}
+	w := &worker{t: t, client: p.client, lock: cmp.Or(s.lock, rand.Text()), exited: make(chan struct{})}
 	cmd := exec.CommandContext(t.Context(), p.command[0], p.command[1:]...) //nolint:gosec // our own arguments
 	cmd.Env = slices.Concat(n.environ, p.environ)
 	cmd.Env = append(cmd.Env, "PATH="+os.Getenv("PATH"), "LOCKS_KEY="+key, "LOCK="+w.lock, fmt.Sprint("TTL=", s.ttl), "VARIANT="+s.variant)
+	cmd.Env = append(cmd.Env, fmt.Sprint("WAIT=", cmp.Or(s.wait, 10)))
 	cmd.Stderr = n
 	cmd.WaitDelay = time.Second
 
@@ -147,6 +153,16 @@ func (w *worker) await(want string) {
 	must(w.t, w.stdout.SetReadDeadline(time.Now().Add(maxWait)))
 	if w.lines.Scan(); w.lines.Text() != want {
 		w.t.Fatalf("the worker printed %q, want %q", w.lines.Text(), want)
+	}
+}
+
+// wantSilence fails the test if the worker has printed anything since the last line that the test awaited.
+func (w *worker) wantSilence() {
+	w.t.Helper()
+	must(w.t, w.stdout.SetReadDeadline(time.Now().Add(10*time.Millisecond)))
+	text := make([]byte, 100)
+	if n, _ := w.stdout.Read(text); n > 0 {
+		w.t.Fatalf("the worker printed %q, want nothing yet", text[:n])
 	}
 }
 

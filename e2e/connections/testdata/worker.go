@@ -13,11 +13,6 @@ import (
 )
 
 func main() {
-	ttl, err := time.ParseDuration(os.Getenv("TTL") + "s")
-	if err != nil {
-		log.Fatal(err)
-	}
-
 	client := locks.New(os.Getenv("LOCKS_URL"), os.Getenv("LOCKS_KEY"))
 	if os.Getenv("VARIANT") == "http2" {
 		protocols := client.HTTPClient.Transport.(*http.Transport).Protocols
@@ -25,9 +20,23 @@ func main() {
 		protocols.SetHTTP2(true)
 	}
 
-	if err := client.WithLock(context.Background(), os.Getenv("LOCK"), work, locks.TTL(ttl), locks.Wait(10*time.Second)); err != nil {
+	var err error
+	if ttl := locks.TTL(seconds("TTL")); os.Getenv("VARIANT") == "job" {
+		_, err = client.Every(context.Background(), os.Getenv("LOCK"), time.Hour, work, ttl)
+	} else {
+		err = client.WithLock(context.Background(), os.Getenv("LOCK"), work, ttl, locks.Wait(seconds("WAIT")))
+	}
+	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+func seconds(variable string) time.Duration {
+	d, err := time.ParseDuration(os.Getenv(variable) + "s")
+	if err != nil {
+		log.Fatal(err)
+	}
+	return d
 }
 
 func work(ctx context.Context, _ *locks.Lease) error {

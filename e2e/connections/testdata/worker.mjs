@@ -13,7 +13,7 @@ threads.Worker = class { constructor() { throw new Error('no threads') } }
 syncBuiltinESMExports()
 
 const { Locks } = await import(pathToFileURL(process.argv[2]))
-const { LOCKS_URL, LOCKS_KEY, LOCK, TTL, VARIANT } = process.env
+const { LOCKS_URL, LOCKS_KEY, LOCK, TTL, WAIT, VARIANT } = process.env
 const locks = new Locks({ url: LOCKS_URL, key: LOCKS_KEY })
 
 if (VARIANT === 'kept') {
@@ -23,9 +23,13 @@ if (VARIANT === 'kept') {
   await once(process.stdin, 'data')
 }
 
-await locks.withLock(LOCK, { ttl: Number(TTL), wait: 10 }, async ({ signal }) => {
+/** @param {{ signal: AbortSignal }} held */
+async function work({ signal }) {
   console.log('holding')
   signal.addEventListener('abort', () => console.log('lost'))
   await once(process.stdin, 'data')
   process.stdin.destroy()
-})
+}
+
+if (VARIANT === 'job') await locks.once(LOCK, { ttl: Number(TTL), every: 3600 }, work)
+else await locks.withLock(LOCK, { ttl: Number(TTL), wait: Number(WAIT) }, work)

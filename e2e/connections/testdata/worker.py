@@ -8,10 +8,13 @@ import socket
 import sys
 from typing import Any
 
-from project_locks import LockLost, hold
+from project_locks import Lease, LockLost, every, hold
 
 
 def getaddrinfo(host: str, port: int, *_: object) -> list[Any]:
+    if host[0].isdigit():  # an IP address needs no lookup
+        return [(socket.AF_INET, socket.SOCK_STREAM, 0, "", (host, port))]
+
     with socket.socket() as name_server:
         name_server.connect(("127.0.0.1", int(os.environ["NAMES_PORT"])))
         addresses = name_server.recv(1024, socket.MSG_WAITALL).decode().split()
@@ -21,9 +24,7 @@ def getaddrinfo(host: str, port: int, *_: object) -> list[Any]:
     return [(socket.AF_INET, socket.SOCK_STREAM, 0, "", (address, port)) for address in addresses]
 
 
-socket.getaddrinfo = getaddrinfo
-
-with hold(os.environ["LOCK"], ttl=int(os.environ["TTL"]), wait=10) as lease:
+def work(lease: Lease) -> None:
     print("holding")
     try:
         while not select.select([sys.stdin], [], [], 0.5)[0]:
@@ -31,3 +32,12 @@ with hold(os.environ["LOCK"], ttl=int(os.environ["TTL"]), wait=10) as lease:
     except LockLost:
         print("lost")
         raise
+
+
+socket.getaddrinfo = getaddrinfo
+
+if os.environ["VARIANT"] == "job":
+    every(os.environ["LOCK"], 3600, work, ttl=int(os.environ["TTL"]))
+else:
+    with hold(os.environ["LOCK"], ttl=int(os.environ["TTL"]), wait=int(os.environ["WAIT"])) as held:
+        work(held)
