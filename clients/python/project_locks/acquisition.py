@@ -11,6 +11,7 @@ from contextlib import contextmanager, suppress
 from typing import Protocol
 
 from .clock import now
+from .endpoint import Request
 from .errors import LockLost, Nested, NotAcquired
 from .lease import LONGEST_REPEAT, RESPONSE_TIMEOUT, SHORT_TIMEOUT, Lease, enclosing_leases, held_leases
 from .response import Response, between
@@ -35,6 +36,9 @@ class JobTurn(Protocol):
     def covering_run(self, response: Response) -> object:
         """Returns the run that makes this one unnecessary, or None."""
 
+    def is_in_time(self) -> bool:
+        """Reports whether the gateway would still know if another process had done this run."""
+
 
 class Acquisition:
     """Waits for a lock."""
@@ -45,6 +49,7 @@ class Acquisition:
         self.turn = turn
         self.headers = turn.header("start") if turn else {}
         self.started = now()
+        self.sent = self.started  # time of the last acquire request
         self.failures = 0  # consecutive failed requests; lock_held isn't a failure
         self.failed_starts = 0  # failed or slow renewals before the work starts
         self.is_host_known = False
@@ -74,7 +79,7 @@ class Acquisition:
             while True:
                 sent = now()
                 response = self.attempt()
-                self.lease.gateway.log_once(response)
+                self.lease.gateways.log_once(response)
                 if response.ok:
                     return response
 
@@ -89,17 +94,11 @@ class Acquisition:
     def attempt(self) -> Response:
         """Tries to acquire the lock once. On success, the lease has most of its TTL left."""
         lease = self.lease
-        headers = dict(self.headers)
-        wait = math.ceil(max(0, min(self.left(), LONGEST_WAIT))) if self.is_waiting else 0
-        if wait:
-            headers["Prefer"] = f"wait={wait}"  # rule 2
-
-        sent = now()
         try:
-            granted = lease.extend("POST", headers, self.within_wait(wait + RESPONSE_TIMEOUT))
+            granted = lease.extend(self.request, may_continue=lambda: not self.turn or self.turn.is_in_time())
         except BaseException:  # such as Ctrl-C
             lease.may_hold = True
-            time.sleep(max(0, sent + 1 - now()))  # so that the release doesn't overtake the acquire
+            time.sleep(max(0, self.sent + 1 - now()))  # so that the release doesn't overtake the acquire
             raise
         lease.may_hold = lease.may_hold or not granted.had_no_effect()
 
@@ -109,13 +108,18 @@ class Acquisition:
                 return renewed
         return granted
 
+    def request(self) -> Request:  # rule 2
+        self.sent = now()
+        wait = math.ceil(max(0, min(self.left(), LONGEST_WAIT))) if self.is_waiting else 0
+        return self.lease.request("POST", self.headers, self.within_wait(wait + RESPONSE_TIMEOUT), wait or None)
+
     def renew_before_work(self) -> Response:
         """Renews the lease once, counting a failed or slow renewal as a failed start.
 
         Rate-limited renewals don't count, since rate limits clear on their own.
         """
         lease = self.lease
-        renewed = lease.extend("PATCH", {}, self.within_wait(lease.timeout))
+        renewed = lease.extend(lambda: lease.request("PATCH", {}, self.within_wait(lease.timeout)))
         can_start = renewed.ok and now() < lease.renew_at
         if can_start or renewed.has_code("lock_rate_limited"):
             return renewed
@@ -149,7 +153,7 @@ class Acquisition:
         # waits at the gateway, so trust the URL if the request may have reached the gateway.
         may_have_waited = failure.connected and now() - sent >= 1
         if self.is_waiting and (self.lease.may_hold or may_have_waited):
-            self.lease.gateway.reached = True
+            self.lease.gateways.reached = True
 
         self.failures += 1
         return failure.pause(self.left()) + min(self.failures - 1, 4)
@@ -157,7 +161,7 @@ class Acquisition:
     def raise_if_final(self, response: Response) -> None:
         key = self.lease.key
         is_misspelled = not self.is_host_known and self.wait == math.inf and now() - self.started >= LONGEST_LOOKUP
-        if is_misspelled or self.lease.gateway.is_hopeless(response):
+        if is_misspelled or self.lease.gateways.is_hopeless(response):
             raise RuntimeError(f"{key}: check the name, the TTL, LOCKS_URL and the key: {response}")
         if response.has_code("lock_held") and self.is_nested():
             raise Nested(key, response)
@@ -170,7 +174,11 @@ class Acquisition:
         This checks with the gateway, since an enclosing lease may have ended or may belong to another project.
         """
         tokens = self.enclosing_tokens()
-        return bool(tokens) and self.lease.gateway.send("GET", {}, None, SHORT_TIMEOUT).body.get("fencing_token") in tokens
+        if not tokens:
+            return False
+
+        lock = self.lease.gateways.send(lambda: Request("GET", {}, SHORT_TIMEOUT))
+        return lock.body.get("fencing_token") in tokens
 
     def enclosing_tokens(self) -> list[int]:
         """Returns the fencing tokens of the leases on this lock that can't end while the caller waits."""
@@ -183,6 +191,6 @@ class Acquisition:
     def abandon(self) -> None:  # rule 8
         if self.lease.may_hold:
             self.lease.may_hold = False
-            released = self.lease.send("DELETE", {}, ABANDON_TIMEOUT)
+            released = self.lease.gateways.send(lambda: self.lease.request("DELETE", {}, ABANDON_TIMEOUT))
             if not released.has_code("lock_ownership_lost"):  # expected if the client was still waiting
-                self.lease.gateway.log_once(released)
+                self.lease.gateways.log_once(released)

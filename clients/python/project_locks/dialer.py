@@ -6,7 +6,6 @@ import math
 import os
 import selectors
 import socket
-import sys
 import threading
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
@@ -14,6 +13,7 @@ from itertools import zip_longest
 from typing import Any, cast
 
 from .clock import now
+from .threads import run_in_background
 
 # Durations are in seconds.
 ATTEMPT_DELAY = 0.25  # delay before also trying a host's next IP address
@@ -29,12 +29,13 @@ class Dialer:
     timeout: float
     fallback: Address | None = None  # used if the DNS lookup fails or times out
     late_lookup: Lookup | None = None  # a timed-out lookup, carried over until a later request uses its result
+    limits_lookup: bool = False  # whether the timeout also applies to the DNS lookup
     address: Address | None = None  # the connected peer's address
     cleanup: ExitStack = field(default_factory=ExitStack)  # to be closed after the request
 
     def dial(self, host_and_port: tuple[str, int], *_: object) -> socket.socket:
-        if self.fallback:
-            connection = self.connect_or_fall_back(host_and_port, self.fallback)
+        if self.limits_lookup:
+            connection = self.connect_or_fall_back(host_and_port)
         else:
             connection = connect(look_up(*host_and_port), self.timeout)
 
@@ -43,7 +44,7 @@ class Dialer:
             self.address = (connection.family, connection.getpeername())
         return connection
 
-    def connect_or_fall_back(self, host_and_port: tuple[str, int], fallback: Address) -> socket.socket:
+    def connect_or_fall_back(self, host_and_port: tuple[str, int]) -> socket.socket:
         """Connects to the host, using the fallback address only if DNS fails or times out.
 
         The fallback address may have been reassigned, so even a late result from an earlier lookup is preferred.
@@ -56,10 +57,12 @@ class Dialer:
         self.late_lookup = None if is_done else lookup
         if lookup.addresses:
             return connect(lookup.addresses, self.timeout)
+        if not self.fallback:
+            raise lookup.error or socket.timeout("the DNS lookup timed out")
 
-        connection = connect([fallback], min(self.timeout, FALLBACK_TIMEOUT))
+        connection = connect([self.fallback], min(self.timeout, FALLBACK_TIMEOUT))
         if not is_done:
-            lookup.watch(fallback, self.cleanup.enter_context(connection.dup()))  # TLS detaches the original socket
+            lookup.watch(self.fallback, self.cleanup.enter_context(connection.dup()))  # TLS detaches the original socket
         return connection
 
 
@@ -69,28 +72,19 @@ class Lookup:
     def __init__(self, host_and_port: tuple[str, int]) -> None:
         self.host_and_port = host_and_port
         self.addresses: list[Address] = []  # stays empty if the lookup fails
+        self.error: OSError | None = None
         self.started_at = now()
         self.ended_at = math.inf
         self.done = threading.Event()
         self.watched: tuple[Address, socket.socket] | None = None
 
-        if not self.start_thread():
-            self.run()
-
-    def start_thread(self) -> bool:
-        """Starts the lookup thread. Returns False if the program is exiting or has too many threads."""
-        if sys.is_finalizing():  # before Python 3.12, start would hang
-            return False
-
-        try:
-            threading.Thread(target=self.run, daemon=True).start()
-        except RuntimeError:
-            return False
-        return True
+        run_in_background(self.run)
 
     def run(self) -> None:
-        with suppress(OSError):
+        try:
             self.addresses = look_up(*self.host_and_port)
+        except OSError as error:
+            self.error = error
         self.ended_at = now()
         self.done.set()
         self.interrupt_if_moved()

@@ -10,8 +10,9 @@ from dataclasses import dataclass
 from .acquisition import Acquisition
 from .arguments import deferred_work, duration, is_deferred
 from .clock import DAY, now, seconds
+from .endpoint import Request
 from .errors import LockLost, Nested, NotAcquired, NotRecorded
-from .gateway import log
+from .gateways import log
 from .lease import LONGEST_REPEAT, RESPONSE_TIMEOUT, Lease
 from .response import Response
 
@@ -62,6 +63,10 @@ class Turn:
 
     def header(self, text: str) -> dict[str, str]:
         return {"X-Volcano-Job": f"{text}; overdue={self.overdue}" if self.overdue else text}
+
+    def is_in_time(self) -> bool:
+        """Reports whether the mark of a run that started along with this call would still exist."""
+        return now() - self.called < self.period
 
     def take(self, wait: float, work: Callable[[Lease], object]) -> bool:
         try:
@@ -155,7 +160,7 @@ class Turn:
 
         # Only the holder can report success, so reacquire the lock if the lease expired during an outage.
         if response.ok and not response.recorded:
-            response = lease.repeat(until, lambda: lease.extend("POST", self.header("start"), RESPONSE_TIMEOUT))
+            response = lease.repeat(until, lambda: lease.extend(self.reacquire_request))
             if response.ok:
                 response = lease.repeat(until, lambda: lease.send_release(until))
 
@@ -165,6 +170,9 @@ class Turn:
             if now() < lease.ends_at:
                 lease.raise_if_taken(response)
             raise NotRecorded(f"{lease.key}: the job has succeeded, but that couldn't be recorded: {response}")
+
+    def reacquire_request(self) -> Request:
+        return self.lease.request("POST", self.header("start"), RESPONSE_TIMEOUT)
 
 
 @dataclass

@@ -15,8 +15,9 @@ from contextvars import ContextVar
 
 from .arguments import duration
 from .clock import DAY, now, wall_offset
+from .endpoint import Request
 from .errors import LockLost
-from .gateway import Gateway
+from .gateways import Gateways
 from .response import Response
 
 # Durations are in seconds.
@@ -39,7 +40,7 @@ class Lease:
         self.ttl = int(ttl) if ttl % 1 == 0 else ttl  # the gateway refuses 30.0
         self.fencing_token = 0
 
-        self.gateway = Gateway(key)
+        self.gateways = Gateways(key)
         self.token = str(uuid.uuid4())  # rule 1
         self.pid = os.getpid()
         self.holder = re.sub(r"[^ -~]", "?", f"{socket.gethostname()} pid {self.pid}")[-128:]
@@ -142,10 +143,7 @@ class Lease:
         self.renew_at = now() + 2 * TICK
         offset = wall_offset()
 
-        # Fail fast if the gateway can't reach its store, since a retry may find a healthy gateway. Don't fail fast if
-        # threads are starved, because the retry might not be sent in time.
-        can_try_elsewhere = self.left() > LAST_ATTEMPT and not self.threads_starve()
-        response = self.extend("PATCH", {"Prefer": "wait=0"} if can_try_elsewhere else {}, self.timeout)
+        response = self.extend(self.renewal, may_continue=lambda: self.left() > 0)
         if self.ended.is_set():  # a release may have overtaken the renewal
             return
 
@@ -165,17 +163,22 @@ class Lease:
 
         # Outages resolve on their own, but a refusal needs human intervention.
         advice = f" The lock will be lost in {self.left():.0f} s unless that is fixed." if response.is_refusal() else ""
-        self.gateway.log_once(response, advice)
+        self.gateways.log_once(response, advice)
 
-    def extend(self, method: str, headers: dict[str, str], timeout: float) -> Response:
-        """Acquires or renews the lease."""
-        sent = now()
-        response = self.send(method, headers, timeout)
+    def renewal(self) -> Request:
+        # Fail fast if the gateway can't reach its store, since a retry may find a healthy gateway. Don't fail fast if
+        # threads are starved, because the retry might not be sent in time.
+        can_try_elsewhere = self.left() > LAST_ATTEMPT and not self.threads_starve()
+        return self.request("PATCH", {}, self.timeout, wait=0 if can_try_elsewhere else None)
+
+    def extend(self, build: Callable[[], Request], may_continue: Callable[[], bool] = lambda: True) -> Response:
+        """Acquires or renews the lease. See Gateways.send for the arguments."""
+        response = self.gateways.send(build, may_continue)
         if response.ok:
             self.fencing_token = response.body["fencing_token"]
             self.failed_request = ""
-            self.renew_at = max(self.renew_at, sent + min(self.ttl / 3, 60))
-            self.ends_at = max(self.ends_at, min(sent + self.ttl, self.asked_at + 90 * DAY) - 1)  # rule 3
+            self.renew_at = max(self.renew_at, response.sent + min(self.ttl / 3, 60))
+            self.ends_at = max(self.ends_at, min(response.sent + self.ttl, self.asked_at + 90 * DAY) - 1)  # rule 3
         return response
 
     def release(self, limit: float) -> None:  # rule 7
@@ -193,8 +196,11 @@ class Lease:
         self.raise_if_taken(self.repeat(until, lambda: self.send_release(until)))
 
     def send_release(self, until: float) -> Response:
-        timeout = max(SHORT_TIMEOUT, min(self.timeout, until - now()))
-        response = self.send("DELETE", self.report() if self.report else {}, timeout)
+        def build() -> Request:
+            timeout = max(SHORT_TIMEOUT, min(self.timeout, until - now()))
+            return self.request("DELETE", self.report() if self.report else {}, timeout)
+
+        response = self.gateways.send(build)
         self.may_have_released = self.may_have_released or not response.had_no_effect()
         return response
 
@@ -211,19 +217,19 @@ class Lease:
         """
         while True:
             response = send()
-            self.gateway.log_once(response)
+            self.gateways.log_once(response)
 
             waits_for_key = self.report and response.status in (401, 403) and now() < self.ends_at
-            is_hopeless = self.gateway.is_hopeless(response) and not waits_for_key
+            is_hopeless = self.gateways.is_hopeless(response) and not waits_for_key
             pause = response.pause(until - now())
             if response.ok or response.status == 409 or is_hopeless or now() + pause > until:
                 return response
             time.sleep(pause)
 
-    def send(self, method: str, headers: dict[str, str], timeout: float) -> Response:
+    def request(self, method: str, headers: dict[str, str], timeout: float, wait: int | None = None) -> Request:
         headers = {"X-Volcano-Lock-Token": self.token, "X-Volcano-Lock-Holder": self.holder, **headers}
         body = None if method == "DELETE" else json.dumps({"ttl_seconds": self.ttl})
-        return self.gateway.send(method, headers, body, timeout)
+        return Request(method, headers, timeout, body, wait)
 
 
 def running_loop() -> asyncio.AbstractEventLoop | None:

@@ -36,11 +36,12 @@ class Response:
     retry_after: int = 0
     recorded: bool = False  # the gateway recorded the job's success
     method: str = ""  # the request method
-    ok: bool = False  # the gateway granted, renewed or released the lease
+    ok: bool = False  # the gateway granted, renewed or released the lease, or described the lock
     from_gateway: bool = False  # the response came from a gateway, not a proxy or another server
     waited: bool = False  # the request waited at the gateway
     position: str = ""  # position in the queue
     old_key: bool = False  # the API key was refused, but has been replaced since the request was sent
+    sent: float = field(default_factory=lambda: now())
     received: float = field(default_factory=lambda: now())
 
     # These fields explain why there was no response.
@@ -51,12 +52,17 @@ class Response:
 
     request_id: str = ""  # identifies the request in `gateway audit`
 
+    # These fields are set only with several gateways.
+    in_doubt: bool = False  # a gateway that failed may still have applied the request
+    is_summary: bool = False  # every gateway failed, and `error` describes each failure
+
     @staticmethod
     def read(method: str, http: HTTPResponse) -> Response:
         body = read_object(http)
         is_success = 200 <= http.status < 300
         has_lease = is_success and isinstance(body.get("fencing_token"), int)
-        ok = http.status == 204 if method == "DELETE" else has_lease
+        has_state = is_success and isinstance(body.get("held"), bool)
+        ok = {"DELETE": http.status == 204, "GET": has_state}.get(method, has_lease)
         retry_after = http.headers.get("Retry-After", "")
         return Response(
             status=http.status,
@@ -88,7 +94,7 @@ class Response:
         )
 
     def __str__(self) -> str:
-        text = f"status {self.status}: {self.error}" if self.status else self.error
+        text = f"status {self.status}: {self.error}" if self.status and not self.is_summary else self.error
         if "holder" in self.body:
             text += f" The holder is {self.body['holder']}."
         if self.position:
@@ -97,6 +103,10 @@ class Response:
 
     def has_code(self, code: str) -> bool:
         return self.body.get("code") == code
+
+    def is_answer(self) -> bool:
+        """Reports whether a working gateway responded, so that another one would say the same."""
+        return self.from_gateway and self.status < 500
 
     def is_outage(self) -> bool:
         """Reports whether there was no response or the status indicates a temporary failure."""
@@ -114,7 +124,7 @@ class Response:
     def had_no_effect(self) -> bool:
         """Reports whether the request definitely had no effect."""
         was_declined = 400 <= self.status < 500 or self.body.get("outcome") == "not_applied"
-        return was_declined or self.is_mistake() or not self.connected
+        return not self.in_doubt and (was_declined or self.is_mistake() or not self.connected)
 
     def pause(self, left: float) -> float:
         """Returns the retry delay, adding up to a minute of Retry-After if the uncapped delay fits in the time left."""

@@ -16,7 +16,10 @@ from typing import Any
 
 from virtual_time import Clock
 
-SUITE = json.loads((Path(__file__).parents[3] / "clients/conformance/scenarios.json").read_text())
+CONFORMANCE = Path(__file__).parents[2] / "conformance"
+SUITE = json.loads((CONFORMANCE / "scenarios.json").read_text())
+LIST_SUITE = json.loads((CONFORMANCE / "gateways.json").read_text())
+RESPONSES = {**SUITE["responses"], **LIST_SUITE["responses"]}
 
 # Maps a request's method and its path after /locks/nightly-report to an operation name.
 OPERATIONS = {"POST /lease": "acquire", "PATCH /lease": "renew", "DELETE /lease": "release", "GET ": "read"}
@@ -35,12 +38,17 @@ def is_within(time: float, window: list[float]) -> bool:
     return window[0] - 0.01 < time < window[1] + 0.01
 
 
+def host_of(number: int) -> str:
+    return f"gw{number}.example.com"
+
+
 class ScriptedGateway:
     def __init__(self, scenario: dict[str, Any], clock: Clock, key_file: Path) -> None:
         self.steps: list[dict[str, Any]] = list(scenario["requests"])
         self.ttl = scenario.get("ttl", scenario.get("default_ttl", 30))
         self.period = scenario.get("once", scenario.get("every", 0) / 2)
         self.overdue = scenario.get("corrected_overdue", scenario.get("overdue", 1.5 * scenario.get("every", 0)))
+        self.count = scenario.get("gateways", 1)
         self.clock = clock
         self.key_file = key_file
 
@@ -64,14 +72,15 @@ class ScriptedGateway:
         steps = self.steps[1:] if is_over else self.steps
         return steps[0] if steps else {"send": "nothing", "get": "broken connection", "at": [0, math.inf]}
 
-    def take(self, operation: str) -> dict[str, Any]:
-        """Returns the step for a request and checks the request's timing."""
+    def take(self, operation: str, host: str) -> dict[str, Any]:
+        """Returns the step for a request and checks the request's gateway and timing."""
         if self.is_repeating and (self.steps[0]["send"] != operation or self.clock.now >= self.steps[0]["until"]):
             self.steps.pop(0)
             self.is_repeating = False
 
         step = self.peek()
         self.check(step["send"] == operation, f"got {operation}, want {step['send']}")
+        self.check(host == host_of(step.get("to", 1)), f"{operation} went to {host}, want gateway {step.get('to', 1)}")
         if self.is_repeating:
             pause = self.clock.now - self.responded
             self.check(is_within(pause, step.get("every", [0.1, 1])), f"got {operation} again after {pause:.2f} s")
@@ -95,7 +104,7 @@ class ScriptedGateway:
         if step["get"] in NO_CONNECTION:
             raise NO_CONNECTION[step["get"]]
 
-        response = SUITE["responses"][step["get"]]
+        response = RESPONSES[step["get"]]
         headers = Message()
         for name, value in response.get("headers", {}).items():
             headers[name] = value
@@ -107,10 +116,15 @@ class ScriptedGateway:
     def check_request(self, step: dict[str, Any], body: str | None, headers: dict[str, str]) -> None:
         operation = step["send"]
         self.check(headers["Authorization"] == f"Bearer {self.key_file.read_text()}", f"{operation} has the wrong key")
-        may_not_wait = operation == "renew" and "prefer" not in step  # the shared scenarios allow either
+        may_not_wait = operation == "renew" and "prefer" not in step and self.count == 1  # the scenarios allow either
         preferences = (None, "wait=0") if may_not_wait else (step.get("prefer"),)
         self.check(headers.get("Prefer") in preferences, f"{operation} has Prefer: {headers.get('Prefer')}, want {preferences}")
-        for name, want in {"User-Agent": "project-locks-python", "Content-Type": body and "application/json"}.items():
+        wanted_headers = {
+            "User-Agent": "project-locks-python",
+            "Content-Type": body and "application/json",
+            "X-Volcano-Gateways": str(self.count) if self.count > 1 else None,
+        }
+        for name, want in wanted_headers.items():
             self.check(headers.get(name) == want, f"{operation} has {name}: {headers.get(name)}, want {want}")
         if operation == "read":
             return
@@ -144,19 +158,21 @@ class ScriptedGateway:
 class Connection:
     def __init__(self, gateway: ScriptedGateway, host: str, timeout: float, context: object = None) -> None:
         self.gateway = gateway
+        self.host = host
         self.timeout = timeout
+        self.sock = SimpleNamespace(settimeout=lambda seconds: setattr(self, "timeout", seconds))
 
     def connect(self) -> None:
         step = self.gateway.peek()
         if "connect" in step:
             self.gateway.clock.sleep(step["connect"])
         if step["get"] in NO_CONNECTION:
-            self.gateway.respond(self.gateway.take(step["send"]), self.timeout)
+            self.gateway.respond(self.gateway.take(step["send"], self.host), self.timeout)
 
     def request(self, method: str, path: str, body: str | None, headers: dict[str, str]) -> None:
         is_success = headers.get("X-Volcano-Job", "").startswith("succeeded")
         operation = OPERATIONS[f"{method} {path.removeprefix('/locks/nightly-report')}"]
-        self.step = self.gateway.take("report success" if is_success else operation)
+        self.step = self.gateway.take("report success" if is_success else operation, self.host)
         self.gateway.check_request(self.step, body, headers)
 
     def getresponse(self) -> SimpleNamespace:

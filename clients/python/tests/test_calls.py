@@ -8,6 +8,7 @@ import os
 import socket
 import sys
 import threading
+import time
 import traceback
 import unittest
 from collections.abc import Callable
@@ -22,7 +23,8 @@ import project_locks as locks
 from project_locks import dialer
 from project_locks.acquisition import Acquisition
 from project_locks.clock import wall_offset
-from project_locks.gateway import Gateway, log
+from project_locks.endpoint import Endpoint, Request
+from project_locks.gateways import Gateways, log
 from project_locks.job import Turn
 from project_locks.response import MAX_BODY, Response
 
@@ -56,6 +58,10 @@ def acquire() -> locks.Lease:
     lease = locks.Lease("import", 30)
     Acquisition(lease, 60).run()
     return lease
+
+
+def send_once(lease: locks.Lease, method: str, timeout: float) -> Response:
+    return lease.gateways.send(lambda: lease.request(method, {}, timeout))
 
 
 class WithServer(unittest.TestCase):
@@ -145,16 +151,16 @@ class Calls(WithServer):
         started = threading.Barrier(threads)
         methods = []
 
-        def send(lease: locks.Lease, method: str, *_: object) -> Response:
-            methods.append(method)
-            lease.ended.wait(0.2)  # the network's latency
+        def send(_: Endpoint, request: Request) -> Response:
+            methods.append(request.method)
+            time.sleep(0.2)  # the network's latency
             return Response(200, "", {"fencing_token": 7}, ok=True)
 
         def check(_: int) -> None:
             started.wait()
             lease.check()
 
-        self.patch(mock.patch.object(locks.Lease, "send", send))
+        self.patch(mock.patch.object(Endpoint, "send", send))
         with locks.hold("import", ttl=300) as lease, ThreadPoolExecutor(threads) as pool:
             self.patch(mock.patch("project_locks.lease.wall_offset", return_value=wall_offset() + 2))
             list(pool.map(check, range(threads)))
@@ -166,8 +172,8 @@ class Calls(WithServer):
         asked, may_grant = threading.Event(), threading.Event()
         methods = []
 
-        def send(lease: locks.Lease, method: str, *_: object) -> Response:
-            methods.append(method)
+        def send(_: Endpoint, request: Request) -> Response:
+            methods.append(request.method)
             asked.set()
             may_grant.wait()
             return Response(201, "", {"fencing_token": 7}, ok=True)
@@ -183,7 +189,7 @@ class Calls(WithServer):
             await asyncio.wait([task])
             may_grant.set()
 
-        self.patch(mock.patch.object(locks.Lease, "send", send))
+        self.patch(mock.patch.object(Endpoint, "send", send))
         asyncio.run(cancel_while_waiting())  # also waits for the to_thread worker to finish
         self.assertEqual(methods, ["POST", "DELETE"])
 
@@ -192,14 +198,14 @@ class Calls(WithServer):
             self.assertEqual(GrantsEverything.bodies[-1], b'{"ttl_seconds": 30}')
 
     def test_renewal_refused_after_a_job_report_logs_no_lost_lock(self) -> None:
-        def send(lease: locks.Lease, method: str, *_: object) -> Response:
-            if method == "PATCH":
-                return Response(409, "stop the work", {"code": "lock_ownership_lost"}, method=method)
+        def send(_: Endpoint, request: Request) -> Response:
+            if request.method == "PATCH":
+                return Response(409, "stop the work", {"code": "lock_ownership_lost"}, method="PATCH")
             if renews_during_report:
-                lease.renew()
+                turn.lease.renew()
             return Response(204, "", ok=True, recorded=True)
 
-        self.patch(mock.patch.object(locks.Lease, "send", send))
+        self.patch(mock.patch.object(Endpoint, "send", send))
         for renews_during_report in (True, False):
             with self.subTest(renews_during_report=renews_during_report), mock.patch.object(log, "warning") as warning:
                 turn = Turn(locks.Lease("import", 30), interval=3600, overdue=0)
@@ -213,7 +219,7 @@ class Calls(WithServer):
 
     def test_interrupted_wait_logs_no_lost_lock(self) -> None:
         refusal = Response(409, "stop the work", {"code": "lock_ownership_lost"}, method="DELETE")
-        self.patch(mock.patch.object(locks.Lease, "send", side_effect=[SystemExit, refusal]))
+        self.patch(mock.patch.object(Endpoint, "send", side_effect=[SystemExit, refusal]))
         with mock.patch.object(log, "warning") as warning, mock.patch("time.sleep"), self.assertRaises(SystemExit):
             acquire()
         warning.assert_not_called()
@@ -221,7 +227,7 @@ class Calls(WithServer):
     def test_interrupted_request_keeps_the_key_out_of_local_variables(self) -> None:
         self.patch(mock.patch.object(Response, "read", side_effect=SystemExit))
         try:
-            Gateway("import").send("DELETE", {}, None, 5)
+            Gateways("import").send(lambda: Request("DELETE", {}, 5))
         except SystemExit as error:  # assertRaises would clear the frames
             report = traceback.TracebackException.from_exception(error, capture_locals=True)
         self.assertNotIn("sk-key", "".join(report.format()))
@@ -230,7 +236,7 @@ class Calls(WithServer):
         lease = acquire()
 
         lost = Response(409, "lost", {"code": "lock_ownership_lost"}, request_id="r1")
-        self.patch(mock.patch.object(locks.Lease, "send", return_value=lost))
+        self.patch(mock.patch.object(Endpoint, "send", return_value=lost))
         with self.assertLogs("locks"), self.assertRaises(locks.LockLost) as raised:
             lease.renew()
             lease.check()
@@ -247,22 +253,22 @@ class FailingLookups(WithServer):
             lease = acquire()
 
             self.break_dns(code)
-            statuses = [lease.send(method, {}, 60).status for method in ("PATCH", "PATCH", "DELETE", "POST")]
+            statuses = [send_once(lease, method, 60).status for method in ("PATCH", "PATCH", "DELETE", "POST")]
             self.assertEqual(statuses, [201, 201, 204, 0], "two renewals, a release and an acquire")
 
     def test_last_address_is_not_used_while_the_name_resolves(self) -> None:
         lease = acquire()
 
         self.resolve_to(self.refusing())
-        self.assertIn("refused", lease.send("PATCH", {}, 60).error)
+        self.assertIn("refused", send_once(lease, "PATCH", 60).error)
 
     def test_address_of_a_non_gateway_is_not_remembered(self) -> None:
         lease = acquire()
 
         self.resolve_to(self.serve(Unavailable))
-        self.assertEqual(lease.send("PATCH", {}, 60).status, 503)
+        self.assertEqual(send_once(lease, "PATCH", 60).status, 503)
         self.break_dns()
-        self.assertEqual(lease.send("PATCH", {}, 60).status, 201)
+        self.assertEqual(send_once(lease, "PATCH", 60).status, 201)
 
     def test_slow_lookup_is_not_repeated_and_its_result_is_used_once(self) -> None:
         lease = acquire()
@@ -272,27 +278,27 @@ class FailingLookups(WithServer):
 
         with mock.patch("project_locks.dialer.look_up", look_up):
             for _ in range(3):
-                lease.send("PATCH", {}, 0.05)
+                send_once(lease, "PATCH", 0.05)
             may_end.set()
-            self.assertEqual(lease.send("PATCH", {}, 60).status, 503, "the retry uses the address from the slow lookup")
+            self.assertEqual(send_once(lease, "PATCH", 60).status, 503, "the retry uses the address from the slow lookup")
             self.assertEqual(look_up.call_count, 1)
-        self.assertEqual(lease.send("PATCH", {}, 60).status, 201, "the next renewal looks the name up again")
+        self.assertEqual(send_once(lease, "PATCH", 60).status, 201, "the next renewal looks the name up again")
 
     def test_release_works_if_no_thread_can_start(self) -> None:
         lease = acquire()
 
         self.patch(mock.patch("threading.Thread.start", side_effect=RuntimeError("can't start new thread")))
-        self.assertEqual(lease.send("DELETE", {}, 60).status, 204)
+        self.assertEqual(send_once(lease, "DELETE", 60).status, 204)
 
     def test_tls_verifies_the_hostname_when_using_the_last_address(self) -> None:
         context = mock.Mock(**{"wrap_socket.side_effect": lambda plain, server_hostname: plain})
-        self.patch(mock.patch("project_locks.gateway.tls_context", return_value=context))
+        self.patch(mock.patch("project_locks.endpoint.tls_context", return_value=context))
         self.patch(mock.patch.dict(os.environ, LOCKS_URL="https://gateway.test"))
         lease = acquire()
 
         self.break_dns()
         context.reset_mock()
-        self.assertTrue(lease.send("PATCH", {}, 60).ok)
+        self.assertTrue(send_once(lease, "PATCH", 60).ok)
         context.wrap_socket.assert_called_once_with(mock.ANY, server_hostname="gateway.test")
 
 

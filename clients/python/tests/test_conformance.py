@@ -9,6 +9,7 @@ import functools
 import logging
 import math
 import os
+import re
 import tempfile
 import unittest
 from contextlib import ExitStack
@@ -17,8 +18,10 @@ from typing import Any
 from unittest import mock
 
 import project_locks as locks
+from project_locks.gateways import current_of
 from project_locks.job import Turn
-from scripted_gateway import SUITE, Connection, ScriptedGateway, is_within
+from project_locks.settings import read_urls
+from scripted_gateway import LIST_SUITE, SUITE, Connection, ScriptedGateway, host_of, is_within
 from virtual_time import Clock
 
 KEY = "nightly-report"
@@ -110,6 +113,17 @@ PYTHON_SCENARIOS = [
         "result": "ok",
     },
     {
+        "name": "a renewal doesn't move on to the next gateway after the release",
+        "gateways": 2,
+        "work": {"takes": 11},
+        "requests": [
+            {"send": "acquire", "to": 1, "at": [0, 0], "get": "granted"},
+            {"send": "renew", "to": 1, "at": [10, 10], "prefer": "wait=0", "get": "no response"},
+            {"send": "release", "to": 1, "at": [11, 11], "get": "released"},
+        ],
+        "result": "ok",
+    },
+    {
         "name": "a renewal waits for the store if connecting was slow",
         "work": {"takes": 19},
         "requests": [
@@ -182,6 +196,12 @@ PYTHON_SCENARIOS = [
     },
 ]
 
+# URLs that urlsplit accepts, although no request to them can succeed.
+PYTHON_LISTS = [
+    {"text": text, "error": "invalid gateway URL: it has to look like https://api.example.com"}
+    for text in ("http://a:80800", "http://a:0", "http://a:x", "http://a b", "http://a..b", "http://a;b", "http://a/b c", "http://[a")
+]
+
 RESULTS = {
     "work failed": "WorkFailed", "lost": "LockLost", "held": "NotAcquired", "nested": "Nested", "not recorded": "NotRecorded",
 }
@@ -204,6 +224,10 @@ def missing_feature(scenario: dict[str, Any]) -> str:
     return ""
 
 
+def gateways_in(text: str) -> list[int]:
+    return [int(number) for number in re.findall(r"gw(\d)\.example\.com", text)]
+
+
 class Player(logging.Handler):
     """Acts as the caller in a scenario and captures the client's log."""
 
@@ -223,8 +247,11 @@ class Player(logging.Handler):
     def play(self) -> list[str]:
         """Runs the scenario and returns the failed checks."""
         self.schedule_events()
+        current_of.cache_clear()
         environment = {
-            "LOCKS_URL": "https://gateway.example.com", "LOCKS_KEY": "", "LOCKS_KEY_FILE": str(self.key_file),
+            "LOCKS_URL": ",".join(f"https://{host_of(n + 1)}" for n in range(self.gateway.count)),
+            "LOCKS_KEY": "",
+            "LOCKS_KEY_FILE": str(self.key_file),
             "LOCKS_HELD": self.scenario.get("locks_held", ""),
         }
         fakes: dict[str, Any] = {
@@ -232,9 +259,10 @@ class Player(logging.Handler):
             "clock.time": self.clock.time,
             "lease.time": self.clock.time,
             "lease.threading": self.clock.threading,
-            "gateway.HTTPSConnection": functools.partial(Connection, self.gateway),
-            "gateway.tls_context": lambda: None,
-            "gateway.log.handlers": [self],
+            "threads.threading": self.clock.threading,
+            "endpoint.HTTPSConnection": functools.partial(Connection, self.gateway),
+            "endpoint.tls_context": lambda: None,
+            "gateways.log.handlers": [self],
         }
 
         with mock.patch.dict(os.environ, environment), ExitStack() as patches:
@@ -266,6 +294,10 @@ class Player(logging.Handler):
     def call(self) -> bool:
         """Reports whether the work was run."""
         scenario = self.scenario
+        if "every" in scenario and "wait" in scenario:  # every() always waits for a third of the interval
+            turn = Turn(locks.Lease(KEY, scenario["ttl"]), scenario["every"], 1.5 * scenario["every"])
+            return turn.take(scenario["wait"], self.work)
+
         if "every" in scenario:
             return locks.every(KEY, scenario["every"], self.work, **{n: scenario[n] for n in ("ttl", "overdue") if n in scenario})
 
@@ -327,6 +359,8 @@ class Player(logging.Handler):
 
         self.check(result != "held" or "cron-2 pid 4711" in str(outcome), f"{outcome} doesn't name the holder")
         self.check(("number 3 in line" in str(outcome)) == ("position" in scenario), f"wrong queue position in {outcome}")
+        if "tried" in scenario:
+            self.check(gateways_in(str(outcome)) == scenario["tried"], f"got {outcome}, want the gateways {scenario['tried']}")
         self.check(is_within(self.clock.now, scenario.get("returns", [0, math.inf])), "wrong return time")
 
         was_told_in_time = self.told is None if "told" not in scenario else is_within(self.told or -1, scenario["told"])
@@ -337,6 +371,9 @@ class Player(logging.Handler):
         refusals = [time for time, line in self.lines if "The lock will be lost in" in line]
         windows = scenario.get("warned", [])
         self.check(len(refusals) == len(windows) and all(map(is_within, refusals, windows)), f"warned of refusals at {refusals}")
+
+        changes = [gateways_in(line)[0] for _, line in self.lines if line.startswith("changed to the gateway")]
+        self.check(changes == scenario.get("changes", []), f"logged changes to {changes}, want {scenario.get('changes')}")
 
         warnings = {"isn't watched": scenario["result"] == "unwatched", "is too short": "corrected_overdue" in scenario}
         if "every" in scenario:
@@ -352,12 +389,24 @@ class Conformance(unittest.TestCase):
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)
 
-        for scenario in SUITE["scenarios"] + PYTHON_SCENARIOS:
+        for scenario in SUITE["scenarios"] + LIST_SUITE["scenarios"] + PYTHON_SCENARIOS:
             if not missing_feature(scenario):
                 with self.subTest(scenario["name"]):
                     played = {**scenario, "requests": REQUEST_OVERRIDES.get(scenario["name"], scenario["requests"])}
                     problems = Player(played, Path(directory.name) / "key").play()
                     self.assertFalse(problems[:5])
+
+    def test_lists_of_urls(self) -> None:
+        for case in LIST_SUITE["lists"] + PYTHON_LISTS:
+            with self.subTest(case["text"]), mock.patch.dict(os.environ, LOCKS_URL=case["text"]):
+                if "urls" in case:
+                    self.assertEqual([f"{url.scheme}://{url.host}{url.path}" for url in read_urls()], case["urls"])
+                    continue
+
+                with self.assertRaises(RuntimeError) as raised:
+                    read_urls()
+                self.assertEqual(str(raised.exception), "LOCKS_URL: " + case["error"])
+                self.assertIsNone(raised.exception.__context__, "the parser's error could quote a secret")
 
     def test_guide_lists_unsupported_features(self) -> None:
         guide = (Path(__file__).parents[3] / "docs/python.md").read_text()

@@ -1,0 +1,134 @@
+"""Sends each request to a gateway that works, and logs failures."""
+
+from __future__ import annotations
+
+import functools
+import logging
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+
+from .endpoint import Endpoint, Request
+from .response import Response
+from .settings import URL, Credential, read_urls
+from .threads import run_in_background
+
+log = logging.getLogger("locks")
+
+# How many seconds a gateway has to respond while another one is still untried.
+CHANGE_AFTER = 3  # counted from the end of the request's wait; exceeds the time that a gateway waits for its store
+CHANGE_RELEASE_AFTER = 2  # leaves time for the next gateway after Ctrl-C
+
+
+@dataclass
+class Current:
+    """The gateway that gets each request first. There's no mutex, because a fork or a starved thread could keep it locked."""
+
+    index: int = 0
+
+
+@functools.lru_cache(maxsize=64)
+def current_of(urls: tuple[URL, ...]) -> Current:
+    """Returns the state that all calls share, so that only one of them has to find out that a gateway has failed."""
+    return Current()
+
+
+class Gateways:
+    """Sends the requests for one hold() or every() call."""
+
+    def __init__(self, key: str) -> None:
+        urls = read_urls()
+        credential = Credential()
+
+        self.key = key
+        self.endpoints = [Endpoint(url, key, credential) for url in urls]
+        self.current = current_of(urls)
+        self.reached = False  # true once a URL is known to be right
+        self.logged: set[tuple[str, int, bool]] = set()  # kinds of failure logged since the last success
+
+    def send(self, build: Callable[[], Request], may_continue: Callable[[], bool] = lambda: True) -> Response:
+        """Tries each gateway once, until one answers or may_continue returns False.
+
+        It builds the request again for each gateway, because timeouts and some headers depend on the time.
+        """
+        if len(self.endpoints) == 1:
+            return self.send_to(0, build())
+
+        count = len(self.endpoints)
+        first = self.current.index
+        failures: dict[int, Response] = {}  # by index, in the order tried
+        for step in range(count):
+            if step > 0 and not may_continue():
+                break
+
+            index = (first + step) % count
+            request = build()
+            request.headers["X-Volcano-Gateways"] = str(count)  # a gateway with a local store refuses the request
+            response = self.send_to(index, request if step == count - 1 else hurried(request))
+            if response.is_answer():
+                self.note_change(first, index, response, failures)
+                return replace(response, in_doubt=may_have_had_effect(failures))
+            failures[index] = response
+
+        return replace(
+            min(failures.values(), key=hopelessness),
+            error="no gateway is available: " + self.describe(failures),
+            is_summary=True,
+            in_doubt=may_have_had_effect(failures),
+        )
+
+    def send_to(self, index: int, request: Request) -> Response:
+        response = self.endpoints[index].send(request)
+        self.reached = self.reached or response.from_gateway
+        return response
+
+    def note_change(self, first: int, index: int, answer: Response, failures: dict[int, Response]) -> None:
+        """Makes the gateway that answered the current one, unless another request has changed that in the meantime."""
+        if index == first or self.current.index != first:
+            return
+
+        self.current.index = index
+        warn = functools.partial(log.warning, "changed to the gateway %s: %s", self.host(index), self.describe(failures))
+        if answer.method == "PATCH":
+            run_in_background(warn)  # a slow log handler must not cost the holder its lock
+        else:
+            warn()
+
+    def describe(self, failures: dict[int, Response]) -> str:
+        return "; ".join(f"{self.host(index)}: {failures[index]}" for index in sorted(failures))
+
+    def host(self, index: int) -> str:
+        return self.endpoints[index].url.host
+
+    def is_hopeless(self, response: Response) -> bool:
+        """Reports whether retrying is pointless. Once a URL is confirmed, a proxy's 404 counts as an outage."""
+        return response.is_refusal() or (response.is_mistake() and not self.reached)
+
+    def log_once(self, response: Response, advice: str = "") -> None:
+        """Logs a failure, suppressing repeats."""
+        kind = (response.method, response.status, response.from_gateway)
+        if response.ok or response.has_code("lock_held"):
+            self.logged.clear()
+        elif kind not in self.logged:
+            self.logged.add(kind)
+            status = response.status or "no response"
+            log.warning("%s: %s got %s: %s%s", self.key, response.method, status, response.error, advice)
+
+
+def hurried(request: Request) -> Request:
+    """Shortens a request's timeouts, so that a gateway that hangs leaves time for the next one."""
+    limit = CHANGE_RELEASE_AFTER if request.method == "DELETE" else CHANGE_AFTER
+    timeout = min(request.timeout, (request.wait or 0) + limit)
+    return replace(request, timeout=timeout, connect_timeout=min(timeout, limit))
+
+
+def may_have_had_effect(failures: dict[int, Response]) -> bool:
+    return not all(failure.had_no_effect() for failure in failures.values())
+
+
+def hopelessness(failure: Response) -> int:
+    """Ranks a failure. If every gateway fails, the lowest rank decides whether and when to retry."""
+    if failure.from_gateway:
+        return 0
+    if failure.is_mistake():
+        return 3
+    return 2 if failure.unknown_host else 1
