@@ -10,7 +10,15 @@ import { fetchHTTP1 } from './http1.js'
 /** @import { Socket } from 'node:net' */
 /** @import { Agent } from './agents.js' */
 
-/** @typedef {{ method: string, path: string, headers?: Record<string, string>, timeout: number, agent?: Agent }} Request */
+/**
+ * @typedef {object} Request
+ * @property {string} method
+ * @property {string} path
+ * @property {Record<string, string>} [headers]
+ * @property {number} timeout
+ * @property {Agent} [agent]
+ * @property {(sent: ClientRequest) => void} [onSent]
+ */
 
 // probeInterval is the minimum interval between starting probes. Each probe may count against the project's quota.
 const probeInterval = 2000
@@ -46,7 +54,8 @@ export class Connections {
 
   /**
    * @param {string} url the gateway's URL
-   * @param {(read: Request, signal: AbortSignal) => Promise<boolean>} reachesGateway sends a probe; never rejects
+   * @param {(read: Request, signal: AbortSignal) => Promise<boolean>} [reachesGateway] sends a probe; never rejects.
+   * Without it, there are no probes.
    */
   constructor(url, reachesGateway) {
     this.#url = url
@@ -59,13 +68,14 @@ export class Connections {
    * @param {any} init fetch options
    * @param {() => void} [onStale] tells the caller to retry the request; see sendOrRepeat
    */
-  async fetch({ method, path, headers, timeout, agent = this.#agent() }, init, onStale) {
-    const onSent = (/** @type {ClientRequest} */ sent) => {
+  async fetch({ method, path, headers, timeout, agent = this.#agent(), onSent }, init, onStale) {
+    const watch = (/** @type {ClientRequest} */ sent) => {
+      onSent?.(sent)
       const isQuickAcquire = method === 'POST' && !headers?.Prefer
       if (isQuickAcquire && sent.reusedSocket && onStale) this.#leaveIfFrozen(sent, agent, path)
     }
 
-    const response = await fetchHTTP1(this.#url + path, init, timeout, { agent, onSent, onStale })
+    const response = await fetchHTTP1(this.#url + path, init, timeout, { agent, onSent: watch, onStale })
     if ([502, 503, 504].includes(response.status)) this.#probe(path)
     return response
   }
@@ -112,7 +122,7 @@ export class Connections {
    */
   #probe(path) {
     const lock = /^\/locks\/[^/]+/.exec(path)?.[0]
-    const isDue = !this.#probing && performance.now() - this.#probed >= probeInterval
+    const isDue = this.#reachesGateway && !this.#probing && performance.now() - this.#probed >= probeInterval
 
     // Don't probe during a DNS lookup. Lookups can't be canceled, so they would pile up in the thread pool.
     if (lock && isDue && !hasCustomAgent(this.#url) && !isLookingUp(this.#url)) {
@@ -170,7 +180,7 @@ export class Connections {
         clearInterval(timer)
         resolve(hasWorked)
       }
-      this.#reachesGateway({ method: 'GET', path, timeout: probeTimeout, agent }, controller.signal).then(finish)
+      this.#reachesGateway?.({ method: 'GET', path, timeout: probeTimeout, agent }, controller.signal).then(finish)
     })
   }
 }

@@ -78,6 +78,14 @@ export function isRefusal(error) {
 }
 
 /**
+ * Reports whether the error came from a working gateway, so that another one would say the same.
+ * @param {unknown} error
+ */
+export function isAnswer(error) {
+  return error instanceof ResponseError && isFromGateway(error) && error.status < 500
+}
+
+/**
  * Reports whether an error response came from a gateway. Proxies may also send error codes, but not a request ID.
  * @param {unknown} error
  */

@@ -52,9 +52,9 @@ async function reportSuccess(gateway, claim, signal, end) {
   let endedAt = NaN
   const onHeaders = (/** @type {Headers} */ headers) => { endedAt = Date.parse(headers.get('X-Volcano-Job-Recorded') ?? '') }
   const request = claim.request('DELETE')
+  const refresh = () => ({ headers: { ...request.headers, ...claim.report(`succeeded; period=${Math.ceil(claim.job.period)}`) } })
   const send = () => {
-    const headers = { ...request.headers, ...claim.report(`succeeded; period=${Math.ceil(claim.job.period)}`) }
-    return gateway.send({ ...request, headers, timeout: Math.max(2000, request.timeout), onHeaders }, signal).catch((error) => {
+    return gateway.send({ ...request, ...refresh(), refresh, timeout: Math.max(2000, request.timeout), onHeaders }, signal).catch((error) => {
       claim.maybeReleased ||= !hadNoEffect(error)
       throw error
     })

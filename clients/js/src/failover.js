@@ -1,0 +1,137 @@
+// @ts-check
+
+import { isAnswer, isFromGateway } from './contact.js'
+import { hadNoEffect, isPermanent, isUnknownHost, markInDoubt } from './failures.js'
+
+/** @import { Endpoint, Request as BaseRequest } from './endpoint.js' */
+/** @import { Failure } from './failures.js' */
+
+/**
+ * @typedef {object} Timing
+ * @property {() => Partial<BaseRequest>} [refresh] returns the fields that depend on the time, before each further gateway
+ * @property {number} [tryUntil] when to stop trying further gateways, as a performance.now() timestamp
+ */
+
+/** @typedef {BaseRequest & Timing} Request */
+
+/** @typedef {Map<Endpoint, Failure>} Failures in the order tried */
+
+// changeAfter is how long a gateway has to respond, after the request's wait, while another one is still untried. It
+// exceeds the two seconds that a gateway waits for its store by default.
+export const changeAfter = 3000
+
+// changeReleaseAfter is shorter, so that the next gateway is tried within releaseLinger of a cancellation.
+const changeReleaseAfter = 2000
+
+/** Sends each request to the first of several gateways that answers, starting with the one that answered last. */
+export class Failover {
+  #endpoints
+  #current
+
+  /** @param {Endpoint[]} endpoints */
+  constructor(endpoints) {
+    this.#endpoints = endpoints
+    this.#current = endpoints[0]
+  }
+
+  /** Returns the gateways in the order in which a request tries them. */
+  order() {
+    const start = this.#endpoints.indexOf(this.#current)
+    return [...this.#endpoints.slice(start), ...this.#endpoints.slice(0, start)]
+  }
+
+  /**
+   * Tries each gateway at most once. Pauses and retries are left to the caller.
+   * @param {Request} request
+   * @param {AbortSignal} [signal]
+   */
+  async send(request, signal) {
+    const order = this.order()
+    /** @type {Failures} */
+    const failures = new Map()
+
+    for (const endpoint of order) {
+      if (failures.size > 0 && performance.now() >= (request.tryUntil ?? Infinity)) break
+      const attempt = failures.size > 0 ? { ...request, ...request.refresh?.() } : request
+
+      try {
+        const body = await endpoint.send(endpoint === order.at(-1) ? attempt : hurried(attempt), signal)
+        this.#noteAnswer(endpoint, failures)
+        return body
+      } catch (error) {
+        if (signal?.aborted) throw error
+        const failure = /** @type {Failure} */ (error)
+        if (isAnswer(failure)) {
+          this.#noteAnswer(endpoint, failures)
+          throw withDoubt(failure, failures)
+        }
+        failures.set(endpoint, failure)
+      }
+    }
+    throw this.#summarize(failures)
+  }
+
+  /**
+   * Makes the gateway that answered the current one, unless another request has changed that in the meantime.
+   * @param {Endpoint} endpoint
+   * @param {Failures} failures
+   */
+  #noteAnswer(endpoint, failures) {
+    const [first] = failures.keys()
+    if (first !== this.#current) return
+
+    this.#current = endpoint
+    process.emitWarning(`locks: changed to the gateway ${endpoint.host}: ${this.#describe(failures)}`)
+  }
+
+  /**
+   * Returns the most hopeful failure, with a message that describes them all. Callers therefore give up only if every
+   * gateway failed in a permanent way.
+   * @param {Failures} failures
+   */
+  #summarize(failures) {
+    const [best] = [...failures.values()].sort((a, b) => hopelessness(a) - hopelessness(b))
+    const message = `no gateway is available: ${this.#describe(failures)}`
+    best.stack = best.stack?.replace(best.message, () => message) // Node prints the stack, which has a copy of the message
+    best.message = message
+    return withDoubt(best, failures)
+  }
+
+  /** @param {Failures} failures */
+  #describe(failures) {
+    const parts = []
+    for (const endpoint of this.#endpoints) {
+      const message = failures.get(endpoint)?.message
+      if (message) parts.push(message.includes(endpoint.host) ? message : `${endpoint.host}: ${message}`)
+    }
+    return parts.join('; ')
+  }
+}
+
+/**
+ * Shortens a request's timeouts, so that a gateway that hangs leaves time for the next one.
+ * @param {Request} request
+ * @returns {Request}
+ */
+function hurried(request) {
+  const limit = request.method === 'DELETE' ? changeReleaseAfter : changeAfter
+  const wait = 1000 * Number(request.headers?.Prefer?.replace('wait=', '') ?? 0)
+  return { ...request, timeout: Math.min(request.timeout, wait + limit), connectTimeout: wait > 0 ? limit : undefined }
+}
+
+/**
+ * Marks the error if one of the gateways that failed may have applied the request.
+ * @param {Failure} error
+ * @param {Failures} failures
+ */
+function withDoubt(error, failures) {
+  if (![...failures.values()].every(hadNoEffect)) markInDoubt(error)
+  return error
+}
+
+/** @param {Failure} failure */
+function hopelessness(failure) {
+  if (isFromGateway(failure)) return 0
+  if (isPermanent(failure)) return 3
+  return isUnknownHost(failure) ? 2 : 1
+}
