@@ -24,7 +24,7 @@ from project_locks import dialer
 from project_locks.acquisition import Acquisition
 from project_locks.clock import wall_offset
 from project_locks.endpoint import Endpoint, Request
-from project_locks.gateways import Gateways, log
+from project_locks.gateways import Gateways, current_of, log
 from project_locks.job import Turn
 from project_locks.response import MAX_BODY, Response
 
@@ -300,6 +300,49 @@ class FailingLookups(WithServer):
         context.reset_mock()
         self.assertTrue(send_once(lease, "PATCH", 60).ok)
         context.wrap_socket.assert_called_once_with(mock.ANY, server_hostname="gateway.test")
+
+
+class SeveralGateways(WithServer):
+    """The conformance suite covers the rest, without real connections."""
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.patch(mock.patch.dict(os.environ, LOCKS_URL="http://failing.test,http://gateway.test"))
+        current_of.cache_clear()
+
+    def resolve_first_with(self, look_up: Callable[[], object]) -> None:
+        live = [(socket.AF_INET, self.live.getsockname())]
+        self.patch(mock.patch("project_locks.dialer.look_up", lambda host, _: look_up() if host == "failing.test" else live))
+
+    def test_later_calls_start_with_the_gateway_that_answered(self) -> None:
+        look_up = mock.Mock(side_effect=socket.gaierror(socket.EAI_NONAME, "no address"))
+        self.resolve_first_with(look_up)
+
+        with self.assertLogs("locks") as logs:
+            acquire()
+            acquire()
+        self.assertEqual(look_up.call_count, 1)
+        self.assertEqual(len(logs.output), 1, logs.output)
+        self.assertRegex(logs.output[0], "changed to the gateway gateway.test: failing.test: .*no address")
+
+    def test_stalled_lookup_leaves_time_for_the_next_gateway(self) -> None:
+        may_end = threading.Event()
+        self.addCleanup(may_end.set)
+        self.resolve_first_with(lambda: may_end.wait() and [])
+        self.patch(mock.patch("project_locks.gateways.CHANGE_AFTER", 0.05))
+
+        with self.assertLogs("locks") as logs:
+            response = Gateways("import").send(lambda: Request("POST", {}, 3600, "{}", wait=3000))
+        self.assertTrue(response.ok, response)
+        self.assertIn("failing.test: the DNS lookup timed out", logs.output[0])
+
+    def test_blocked_log_does_not_delay_a_renewal(self) -> None:
+        self.resolve_first_with(mock.Mock(side_effect=socket.gaierror(socket.EAI_AGAIN, "no address")))
+        may_end = threading.Event()
+        self.addCleanup(may_end.set)
+        self.patch(mock.patch.object(log, "warning", lambda *_: may_end.wait()))
+
+        self.assertTrue(send_once(locks.Lease("import", 30), "PATCH", 60).ok)
 
 
 @unittest.skipUnless(sys.platform == "linux", "only Linux drops packets for a listener with a backlog of 0")

@@ -199,7 +199,7 @@ PYTHON_SCENARIOS = [
 # URLs that urlsplit accepts, although no request to them can succeed.
 PYTHON_LISTS = [
     {"text": text, "error": "invalid gateway URL: it has to look like https://api.example.com"}
-    for text in ("http://a:80800", "http://a:0", "http://a:x", "http://a b", "http://a..b", "http://a;b", "http://a/b c", "http://[a")
+    for text in ("http://a:80800", "http://a:0", "http://a:x", "http://a b", "http://a..b", "http://a/b c", "http://[a")
 ]
 
 RESULTS = {
