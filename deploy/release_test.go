@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestNextVersion_MatchesChangelogAndPackageJSON(t *testing.T) {
+func TestNextVersion_MatchesChangelogAndClients(t *testing.T) {
 	next := strings.TrimSpace(read(t, "internal/setup/build/next.txt"))
 	if first := regexp.MustCompile(`(?m)^## (\d\S+)`).FindStringSubmatch(read(t, "CHANGELOG.md")); first == nil || first[1] != next {
 		t.Errorf("the changelog starts with %q, want %s", first, next)
@@ -19,6 +19,9 @@ func TestNextVersion_MatchesChangelogAndPackageJSON(t *testing.T) {
 		if !strings.Contains(read(t, path), `"version": "`+next+`"`) {
 			t.Errorf("%s doesn't have the version %s", path, next)
 		}
+	}
+	if !strings.Contains(read(t, "clients/python/pyproject.toml"), `version = "`+next+`"`) {
+		t.Errorf("clients/python/pyproject.toml doesn't have the version %s", next)
 	}
 }
 
