@@ -6,8 +6,18 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/middleware/internal/embedded"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
+
+// Refusal describes a refused request to a RenderFunc.
+type Refusal = embedded.Refusal
+
+// RenderFunc writes the response to a request that Protect or a guard has refused.
+type RenderFunc = embedded.RenderFunc
+
+// ErrDeclined is what a RenderFunc returns to have the gateway's own response sent.
+var ErrDeclined = embedded.ErrDeclined
 
 // AdmittedFunc is called with the sender of each request that an app admits, unless the request is anonymous.
 type AdmittedFunc func(*fiber.Ctx, Caller)
@@ -17,6 +27,9 @@ func (f AdmittedFunc) withRecord(c *fiber.Ctx, r *request.Record) {
 		f(c, caller)
 	}
 }
+
+// RenderRefusals lets render write the refusals of Protect and the guards. Call it before either.
+func (p *RequestPath) RenderRefusals(render RenderFunc) { p.embedded.RenderRefusals(render) }
 
 // Handler returns middleware that serves the lock and registry endpoints and passes other requests to the next handler.
 func (p *RequestPath) Handler() fiber.Handler { return p.embedded.Handler() }
@@ -35,3 +48,6 @@ func (p *RequestPath) GuardFor(needs *policy.Requirement, admitted AdmittedFunc)
 // CloseHandlers makes Protect and the guards refuse new requests, waits for running ones until ctx ends, and ends
 // their streams.
 func (p *RequestPath) CloseHandlers(ctx context.Context) { p.embedded.Close(ctx) }
+
+// HasRunningHandlers reports whether any request behind Protect or a guard has yet to be billed and audited.
+func (p *RequestPath) HasRunningHandlers() bool { return p.embedded.IsBusy() }

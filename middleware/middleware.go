@@ -19,12 +19,17 @@ import (
 // Proxy forwards requests to the API behind the gateway.
 type Proxy = proxy.Proxy
 
+// OwnLocks connects the Go client to the lock endpoints in memory.
+type OwnLocks = embedded.OwnLocks
+
 // RequestPath serves a gateway's requests, on its own listener or inside an app.
 type RequestPath struct {
 	App *fiber.App // serves the public listener
 
 	// Proxy is nil if there is neither an upstream nor a policy file. Otherwise, the caller must close it.
 	Proxy *Proxy
+
+	OwnLocks *OwnLocks // serves the lock clients of this process
 
 	embedded embedded.Handlers
 }
@@ -55,6 +60,7 @@ func New(config Config) *RequestPath {
 	p.App = server.NewApp(observer, forward)
 	locks.AddRoutes(p.App)
 	p.embedded = embedded.New(observer, locks, settings)
+	p.OwnLocks = p.embedded.NewOwnLocks()
 	return p
 }
 

@@ -94,8 +94,12 @@ func (a *Admission) Enter(c *fasthttp.RequestCtx) error {
 	return a.checkInUse(r)
 }
 
-// Authenticate verifies the request's credential and returns its caller.
+// Authenticate verifies the request's credential and returns its caller. A request from this process needs none.
 func (a *Admission) Authenticate(c *fasthttp.RequestCtx) (request.Caller, error) {
+	if conn := request.InProcessOf(c); conn != nil {
+		return a.inProcessCaller(request.RecordOf(c), conn.Project)
+	}
+
 	credential, err := Bearer(c)
 	if err != nil {
 		return request.Caller{}, err

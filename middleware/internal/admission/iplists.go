@@ -81,10 +81,11 @@ func listRefusal(subject string, verdict iplists.Verdict) error {
 	return refusal
 }
 
-// isExemptFromLists reports whether a request bypasses the IP lists, as renewals, releases and console requests do. A
-// worker must not lose its lock because a list is wrong or its address changed.
+// isExemptFromLists reports whether a request bypasses the IP lists, as renewals, releases, console requests and
+// an app's own lock requests do. A worker must not lose its lock because a list is wrong or its address changed.
 func isExemptFromLists(c *fasthttp.RequestCtx, r *request.Record) bool {
-	return r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() || c.UserValue(OperatorKey{}) != nil
+	isFromHolder := r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String()
+	return isFromHolder || c.UserValue(OperatorKey{}) != nil || request.InProcessOf(c) != nil
 }
 
 func isByIPList(err error) bool {

@@ -152,6 +152,9 @@ func patience(c *fasthttp.RequestCtx, command lockcore.Command) time.Duration {
 // alert and leaving the socket open. Clients send nothing else while they wait for a response, so any readable data on
 // a TLS connection is assumed to be that alert.
 func HasDisconnected(c *fasthttp.RequestCtx) bool {
+	if conn := request.InProcessOf(c); conn != nil {
+		return conn.Context.Err() != nil
+	}
 	return socket.PeerClosed(c.Conn()) || (c.IsTLS() && socket.Readable(c.Conn()))
 }
 

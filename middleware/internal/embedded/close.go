@@ -26,6 +26,14 @@ func (h *hostRequests) add() bool {
 	return true
 }
 
+// close refuses new requests and waits for the running ones until ctx is done.
+func (h *hostRequests) close(ctx context.Context) {
+	h.isClosed.Store(true)
+	for h.count.Load() > 0 && ctx.Err() == nil {
+		wait.Sleep(ctx, closePollInterval)
+	}
+}
+
 // uncount tells Close that it needn't wait for the request. Only the first call has an effect.
 func (g *guardedRequest) uncount() {
 	if g.isCounted {
@@ -37,11 +45,9 @@ func (g *guardedRequest) uncount() {
 // Close makes the guards refuse new requests, waits for the running ones until ctx is done, and ends the open streams.
 // Call it before closing the store and the audit log.
 func (e Handlers) Close(ctx context.Context) {
-	requests := &e.shared.requests
-	requests.isClosed.Store(true)
-	for requests.count.Load() > 0 && ctx.Err() == nil {
-		wait.Sleep(ctx, closePollInterval)
-	}
-
+	e.shared.requests.close(ctx)
 	e.endStreams()
 }
+
+// IsBusy reports whether any guarded request has yet to be billed and audited.
+func (e Handlers) IsBusy() bool { return e.shared.requests.count.Load() > 0 }

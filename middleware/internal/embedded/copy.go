@@ -68,13 +68,8 @@ func copyHead(host *fiber.Ctx, path []byte) (*requestCopy, error) {
 		c.SetRemoteAddr(host.Context().RemoteAddr())
 	}
 
-	own.source.Reset(own.scratch)
-	own.reader.Reset(&own.source)
-	if len(own.scratch) > own.reader.Size() { // the parser needs the whole head in the buffer
-		own.reader = bufio.NewReaderSize(&own.source, len(own.scratch))
-	}
-	if c.Request.Header.Read(own.reader) != nil {
-		return nil, fiber.ErrBadRequest // don't return the parser's error, which quotes the request
+	if err := own.parseHead(); err != nil {
+		return nil, err
 	}
 
 	if query := host.Request().URI().QueryString(); len(query) > 0 {
@@ -83,6 +78,19 @@ func copyHead(host *fiber.Ctx, path []byte) (*requestCopy, error) {
 	}
 	c.Request.SetRequestURIBytes(path)
 	return own, nil
+}
+
+// parseHead reads the request line and the headers from scratch.
+func (own *requestCopy) parseHead() error {
+	own.source.Reset(own.scratch)
+	own.reader.Reset(&own.source)
+	if len(own.scratch) > own.reader.Size() { // the parser needs the whole head in the buffer
+		own.reader = bufio.NewReaderSize(&own.source, len(own.scratch))
+	}
+	if own.ctx.Request.Header.Read(own.reader) != nil {
+		return fiber.ErrBadRequest // don't return the parser's error, which quotes the request
+	}
+	return nil
 }
 
 // release closes the copy's Record, which fasthttp won't do. Neither may be used afterward.

@@ -29,7 +29,8 @@ type Handlers struct {
 	Observer server.Observer
 	Locks    lockapi.Locks
 
-	shared *hostState
+	shared   *hostState
+	renderer *renderer // nil unless the host renders refusals
 }
 
 // hostState is what all of a gateway's handlers and guards share.

@@ -134,6 +134,8 @@ type guardedRequest struct {
 	checked routing.Request      // the host's latest reading of the request that is known to be no stricter
 	body    *checkedBody         // nil unless the gateway watches a streamed request body
 
+	refusedWith int // the status to audit for a refusal that the host rendered; otherwise 0
+
 	isCounted  bool      // true while Handlers.Close has to wait for the request
 	isUnbilled bool      // true while the usage meter knows that the request's bill is pending
 	isTimedOut bool      // true if fasthttp abandoned the request
@@ -181,9 +183,12 @@ func (g *guardedRequest) run(host *fiber.Ctx, next fiber.Handler) error {
 func (g *guardedRequest) refuse(host *fiber.Ctx, err error) error {
 	route := g.routeForErrors()
 	apicall.Challenge(g.request, &route, err)
-	request.WriteProblem(g.request, request.ForwardingProblem(g.request, err))
+	problem := request.ForwardingProblem(g.request, err)
+	request.WriteProblem(g.request, problem)
 	request.KeepHostIDs(&g.request.Response.Header, &host.Response().Header)
-	copyResponse(g.request, host)
+	if !g.renderRefusal(host, problem) {
+		copyResponse(g.request, host)
+	}
 	g.setCORSHeaders(host.Response(), route.CORS.Value, g.request.Response.StatusCode())
 	return nil
 }
@@ -240,6 +245,9 @@ func (g *guardedRequest) report() {
 }
 
 func (g *guardedRequest) audit() {
+	if g.refusedWith != 0 {
+		g.request.SetStatusCode(g.refusedWith)
+	}
 	if !g.isTimedOut { // otherwise the response was never sent, and middleware may still be changing it
 		g.record.ReadHostResponseID(&g.host.Response.Header)
 	}

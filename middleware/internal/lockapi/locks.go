@@ -110,6 +110,9 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 // isRemote reports whether a request came from another machine or through a proxy. A trusted proxy is recognized by its
 // address, because its X-Forwarded-For header may have been removed by now.
 func (l Locks) isRemote(c *fasthttp.RequestCtx) bool {
+	if request.InProcessOf(c) != nil { // its address is that of a Unix socket, which may be a trusted proxy
+		return false
+	}
 	return !clientconn.IsLocal(c) || request.RecordOf(c).ExternalIDs.IsFromProxy || l.Trusted.Contains(clientconn.Address(c, nil))
 }
 

@@ -58,6 +58,7 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *request.Caller, charge ratelim
 	}
 
 	w := waiter{locks: l, c: c, record: request.RecordOf(c.Context()), entry: e, timeout: longest, charge: charge, command: command}
+	w.isInProcess = request.InProcessOf(c.Context()) != nil
 	defer w.leave()
 	return w.acquire(caller)
 }

@@ -97,7 +97,7 @@ func (w *waiter) delay(permit *pollPermit, givesUp func() bool) (end func(), ok 
 	defer func() { w.record.Waited += time.Since(start) }()
 	w.record.WasBlocked = true
 
-	closed, hostStopping := w.locks.Queues.closed.Done(), w.record.HostStopping
+	closed, hostStopping := w.queuesClosed(), w.record.HostStopping
 	for !givesUp() {
 		if w.entry.isUrgent.Load() && !w.entry.isCanceled.Load() {
 			return permit.release, true

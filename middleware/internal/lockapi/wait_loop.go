@@ -47,6 +47,8 @@ type waiter struct {
 	charge  ratelimit.Charge
 	command lockcore.Command
 
+	isInProcess bool // true for a request from Gateway.Locks
+
 	last      store.Decision // the store's latest decision; zero after a store failure
 	isOver    bool           // true once the final poll has been sent or a release has ended the wait
 	due       time.Time      // time of the next poll; applies only while this request is the oldest in its queue
@@ -288,7 +290,7 @@ func (w *waiter) sleep(d time.Duration) {
 	case <-w.entry.wake:
 	case <-time.After(min(d, w.timeLeft())):
 	case <-w.record.HostStopping:
-	case <-w.locks.Queues.closed.Done():
+	case <-w.queuesClosed():
 	}
 	w.record.Waited += time.Since(start)
 	w.record.WasBlocked = true
@@ -300,5 +302,14 @@ func (w *waiter) timeLeft() time.Duration { return w.timeout - time.Since(w.reco
 func (w *waiter) hasWaitedLong() bool { return time.Since(w.record.Time) >= longPoll }
 
 func (w *waiter) isStopping() bool {
-	return w.locks.Queues.closed.Err() != nil || w.record.IsHostStopping()
+	return request.IsClosed(w.queuesClosed()) || w.record.IsHostStopping()
+}
+
+// queuesClosed returns the channel that sends waiters to another gateway. It's nil for a waiter in this process, which
+// has no other.
+func (w *waiter) queuesClosed() <-chan struct{} {
+	if w.isInProcess {
+		return nil
+	}
+	return w.locks.Queues.closed.Done()
 }

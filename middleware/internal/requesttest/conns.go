@@ -33,6 +33,7 @@ func Pipe() net.Conn {
 type pipeListener struct{ net.Listener }
 
 func (pipeListener) Accept() (net.Conn, error) { return Pipe(), nil }
+func (pipeListener) Addr() net.Addr            { return &net.TCPAddr{} }
 
 // ConnAtCapacity returns a connection whose request takes the last of its listener's capacity.
 func ConnAtCapacity() net.Conn {

@@ -1,0 +1,163 @@
+package embedded
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/middleware/internal/request"
+)
+
+const (
+	inProcessHost = "in-process"
+
+	// lastRequestsTime is how long OwnLocks.Close waits for the calls that hold no lock, such as reads.
+	lastRequestsTime = 200 * time.Millisecond
+)
+
+var errNotForLocks = errors.New("the client of Gateway.Locks can reach only the lock endpoints")
+
+// OwnLocks connects the Go client to the lock endpoints in memory.
+type OwnLocks struct {
+	endpoints func() *endpoints
+	client    *locks.Client // each project's client is a copy, so one Shutdown covers them all
+	requests  hostRequests
+
+	closing  context.Context // done once waits must end
+	endWaits context.CancelFunc
+}
+
+// NewOwnLocks returns the source of a gateway's in-process clients.
+func (e Handlers) NewOwnLocks() *OwnLocks {
+	o := &OwnLocks{endpoints: sync.OnceValue(e.newEndpoints), client: locks.New("http://"+inProcessHost, "")}
+	o.closing, o.endWaits = context.WithCancel(context.Background())
+	return o
+}
+
+// Client returns a client for a project's locks.
+func (o *OwnLocks) Client(project uuid.UUID) *locks.Client {
+	client := *o.client
+	client.HTTPClient = &http.Client{Transport: ownTransport{o, project}}
+	return &client
+}
+
+// EndWaits makes calls fail with locks.ErrClosed instead of waiting. Free locks are still granted, and work that holds a
+// lock may still wait for another.
+func (o *OwnLocks) EndWaits() { o.endWaits() }
+
+// Close waits for the holders until ctx is done, cancels the rest and refuses all later requests. It returns an error if
+// it had to cancel any work.
+func (o *OwnLocks) Close(ctx context.Context) error {
+	err := o.client.Shutdown(ctx)
+
+	last, cancel := context.WithTimeout(context.Background(), lastRequestsTime)
+	defer cancel()
+	o.requests.close(last)
+	return err
+}
+
+// ownTransport serves a project's requests in the caller's goroutine. As a result, a response is never lost, and a
+// release can't overtake its acquire.
+type ownTransport struct {
+	own     *OwnLocks
+	project uuid.UUID
+}
+
+// RoundTrip implements http.RoundTripper.
+func (t ownTransport) RoundTrip(req *http.Request) (*http.Response, error) {
+	if req.Body != nil {
+		defer func() { _ = req.Body.Close() }()
+	}
+	if err := context.Cause(req.Context()); err != nil {
+		return nil, err
+	}
+	if !t.own.requests.add() {
+		return nil, locks.ErrClosed
+	}
+	defer t.own.requests.count.Add(-1)
+
+	copied, err := t.convert(req)
+	if err != nil {
+		return nil, err
+	}
+	defer copied.release()
+
+	waiting, stop := t.waitContext(req)
+	defer stop()
+
+	c, e := &copied.ctx, t.own.endpoints()
+	r := e.Observer.Begin(c)
+	r.HostStopping = waiting.Done()
+	e.router(c)
+	e.Observer.End(c, r, time.Now())
+
+	// The 409 of an interrupted wait would make the client try again, hoping for another gateway.
+	if c.Response.StatusCode() == fasthttp.StatusConflict && waiting.Err() != nil {
+		return nil, context.Cause(waiting)
+	}
+	return toHTTP(&c.Response), nil
+}
+
+// convert returns req as a fasthttp request, which the caller must release. It goes through the parser, because the
+// endpoints check the header lines as they were sent.
+func (t ownTransport) convert(req *http.Request) (*requestCopy, error) {
+	own := copyPool.Get().(*requestCopy) //nolint:errcheck // the pool has nothing else
+	c := &own.ctx
+	c.Init2(&request.InProcess{Project: t.project, Context: req.Context()}, nil, false)
+	c.Response.Header.SetNoDefaultContentType(true)
+
+	head := bytes.NewBuffer(own.scratch[:0])
+	fmt.Fprintf(head, "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\n", req.Method, req.URL.RequestURI(), inProcessHost, req.ContentLength)
+	_ = req.Header.Write(head) // can't fail: it writes to memory
+	head.WriteString("\r\n")
+	own.scratch = head.Bytes()
+
+	if err := own.parseHead(); err != nil {
+		return nil, err
+	}
+	if !request.IsForLocks(c.Request.Header.RequestURI()) {
+		return nil, errNotForLocks
+	}
+	if req.ContentLength > 0 {
+		c.Request.SetBodyStream(req.Body, int(req.ContentLength))
+	}
+	return own, nil
+}
+
+// waitContext returns a context that is done when the request must stop waiting for its lock.
+func (t ownTransport) waitContext(req *http.Request) (waiting context.Context, stop func()) {
+	if mayWait := req.Method == http.MethodPost && req.Header.Get("Prefer") != ""; !mayWait {
+		return context.Background(), func() {}
+	}
+	if locks.LeaseFrom(req.Context()) != nil { // the holder of one lock may need another to finish
+		return req.Context(), func() {}
+	}
+
+	waiting, cancel := context.WithCancelCause(req.Context())
+	unhook := context.AfterFunc(t.own.closing, func() { cancel(locks.ErrClosed) })
+	return waiting, func() {
+		unhook()
+		cancel(nil)
+	}
+}
+
+func toHTTP(from *fasthttp.Response) *http.Response {
+	response := &http.Response{
+		StatusCode: from.StatusCode(),
+		Header:     http.Header{},
+		Body:       io.NopCloser(bytes.NewReader(bytes.Clone(from.Body()))),
+	}
+	for name, value := range from.Header.All() {
+		response.Header.Add(string(name), string(value))
+	}
+	return response
+}
