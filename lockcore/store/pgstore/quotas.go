@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -30,16 +31,22 @@ const (
 		GROUP BY p, n, s ORDER BY p, n, s
 		ON CONFLICT (project, name, start) DO UPDATE SET taken = excluded.taken, changed_at = now() WHERE q.taken < excluded.taken`
 
-	// takeQuotas adds to all of one request's rows or to none. It returns whether it did, and their previous counts.
+	// takeQuotas counts as many of $6 identical requests as fit all of their rows. It returns that number, and the rows'
+	// previous counts. The rows are locked, so it can update them by ctid instead of looking them up again.
 	takeQuotas = `WITH found AS MATERIALIZED (
-			SELECT wanted.*, (SELECT taken FROM gateway_locks.quotas WHERE project = p AND name = n AND start = s)
-			FROM unnest($1::uuid[], $2::text[], $3::timestamptz[], $4::bigint[], $5::bigint[]) WITH ORDINALITY wanted(p, n, s, amount, allowed, i)
+			SELECT wanted.*, q.* FROM unnest($1::uuid[], $2::text[], $3::timestamptz[], $4::bigint[], $5::bigint[])
+				WITH ORDINALITY wanted(p, n, s, amount, allowed, i),
+			LATERAL (SELECT ctid location, taken FROM gateway_locks.quotas WHERE project = p AND name = n AND start = s LIMIT 1) q
 		), result AS (
-			SELECT bool_and(amount < 0 OR taken + amount <= allowed) fits, array_agg(taken ORDER BY i) counts FROM found
+			SELECT array_agg(taken ORDER BY i) counts, min(CASE
+				WHEN amount < 0 OR taken + amount * $6::bigint <= allowed THEN $6
+				WHEN taken + amount > allowed THEN 0
+				ELSE (allowed - taken) / amount END) admitted
+			FROM found
 		), written AS (
-			INSERT INTO gateway_locks.quotas (project, name, start, taken) SELECT p, n, s, taken + amount FROM found, result WHERE fits
-			ON CONFLICT (project, name, start) DO UPDATE SET taken = excluded.taken, changed_at = now()
-		) SELECT fits, counts FROM result`
+			UPDATE gateway_locks.quotas q SET taken = found.taken + amount * admitted, changed_at = now()
+			FROM found, result WHERE q.ctid = location AND admitted > 0
+		) SELECT admitted, counts FROM result`
 
 	purgeQuotas = withClock + `DELETE FROM gateway_locks.quotas WHERE ctid = ANY(ARRAY(
 		SELECT ctid FROM gateway_locks.quotas WHERE changed_at < (SELECT cutoff FROM clock) LIMIT $3 FOR UPDATE SKIP LOCKED))`
@@ -73,8 +80,8 @@ func (s *pgStore) runQuotas(calls []*batcher.Call) {
 	var b pgx.Batch
 	b.Queue(indexScans)
 	floors.queue(&b, raiseQuotas)
-	for _, call := range calls {
-		queueTake(&b, call)
+	for _, group := range groupIdentical(calls) {
+		queueTake(&b, group)
 	}
 
 	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
@@ -88,13 +95,47 @@ func (s *pgStore) runQuotas(calls []*batcher.Call) {
 	}
 }
 
-func queueTake(b *pgx.Batch, call *batcher.Call) {
-	var rows columns
-	for _, total := range call.Charge.Totals.Quotas {
-		rows.add(call.Charge.Project, total.Name, total.Start, total.Amount, total.Max)
+// groupIdentical groups the calls that ask for the same amounts of the same quotas, so that each group writes its rows
+// once. Every write leaves a row version, which later lookups must step over for as long as a snapshot is open.
+func groupIdentical(calls []*batcher.Call) (groups [][]*batcher.Call) {
+	for _, call := range calls {
+		if i := slices.IndexFunc(groups, func(group []*batcher.Call) bool { return areIdentical(group[0], call) }); i >= 0 {
+			groups[i] = append(groups[i], call)
+		} else {
+			groups = append(groups, []*batcher.Call{call})
+		}
 	}
+	return groups
+}
 
+// areIdentical ignores the floors, which raiseQuotas applies for the whole batch.
+func areIdentical(a, b *batcher.Call) bool {
+	isSame := func(a, b ratelimit.Total) bool {
+		return a.Name == b.Name && a.Start.Equal(b.Start) && a.Amount == b.Amount && a.Max == b.Max
+	}
+	return a.Charge.Project == b.Charge.Project && slices.EqualFunc(a.Charge.Totals.Quotas, b.Charge.Totals.Quotas, isSame)
+}
+
+// queueTake counts a group of identical calls. Each gets the result that it would get if they ran one after another.
+func queueTake(b *pgx.Batch, group []*batcher.Call) {
+	project, totals := group[0].Charge.Project, group[0].Charge.Totals.Quotas
+	var rows columns
+	for _, total := range totals {
+		rows.add(project, total.Name, total.Start, total.Amount, total.Max)
+	}
+	query := rows.queue(b, takeQuotas)
+	query.Arguments = append(query.Arguments, len(group))
+
+	var admitted int
 	var counts []int64
-	result := &call.Decision.Quota
-	eachRow(rows.queue(b, takeQuotas), []any{&result.Admitted, &counts}, func() { result.Taken = ratelimit.NewCounts(counts...) })
+	eachRow(query, []any{&admitted, &counts}, func() {
+		for i, call := range group {
+			call.Decision.Quota = ratelimit.Result{Admitted: i < admitted, Taken: ratelimit.NewCounts(counts...)}
+			if i < admitted {
+				for j := range counts {
+					counts[j] += totals[j].Amount
+				}
+			}
+		}
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/project-locks/gateway/internal/storage/batcher"
 	"github.com/project-locks/gateway/internal/testkit/locktest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -41,6 +42,52 @@ func TestQuotas_CountAllOrNoneFromTheFloor(t *testing.T) {
 	g.setNow(time.Now().Add(quotaPurgeAge + time.Second))
 	must(t, g.purge(t.Context()))
 	g.wantQuotas("after the total expired", true, []int64{1}, quota("day", 1, 1, 2))
+}
+
+// Each write leaves a row version, which later requests must step over for as long as a snapshot is open.
+func TestQuotas_BatchWritesARowOncePerKindOfRequest(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Start(t)
+	g := start(t, server.URL())
+	usual := []ratelimit.Total{quota("day", 1, 0, 3), quota("month", 1, 10, 99)}
+	lowered := []ratelimit.Total{quota("day", 1, 0, 1), quota("month", 1, 10, 99)}
+	refund := []ratelimit.Total{quota("day", -1, 0, 3), quota("month", -1, 10, 99)}
+	requests := []struct {
+		project    uuid.UUID
+		quotas     []ratelimit.Total
+		admitted   bool
+		day, month int64
+	}{
+		{me, usual, true, 0, 10},
+		{other, usual, true, 0, 10},
+		{me, usual, true, 1, 11},
+		{me, lowered, false, 3, 13},
+		{me, usual, true, 2, 12},
+		{me, usual, false, 3, 13},
+		{me, usual, false, 3, 13},
+		{me, refund, true, 3, 13},
+		{me, refund, true, 2, 12},
+	}
+
+	var calls []*batcher.Call
+	for _, r := range requests {
+		calls = append(calls, &batcher.Call{Charge: ratelimit.Charge{Project: r.project, Totals: &ratelimit.Totals{Quotas: r.quotas}}})
+	}
+	g.runQuotas(calls)
+	for i, want := range requests {
+		got := calls[i].Decision.Quota
+		if calls[i].Err != nil || got.Admitted != want.admitted || got.Taken != ratelimit.NewCounts(want.day, want.month) {
+			t.Errorf("request %d: got admitted = %t, counts %d and %d, and error %v; want %+v", i, got.Admitted, got.Taken.At(0), got.Taken.At(1), calls[i].Err, want)
+		}
+	}
+
+	// Four rows were inserted, and three kinds of request changed two each. All versions fit on the first page.
+	var versions int
+	must(t, server.Connect(t).QueryRow(t.Context(), "SELECT max((ctid::text::point)[1])::int FROM gateway_locks.quotas").Scan(&versions))
+	if versions != 10 {
+		t.Errorf("the batch wrote %d row versions, want 10", versions)
+	}
+	g.wantQuotas("after the batch", true, []int64{1, 11}, usual...)
 }
 
 func TestQuotas_AreExactUnderConcurrentGateways(t *testing.T) {
