@@ -1,11 +1,13 @@
 package pgstore
 
-// This file refuses acquires if there is an asynchronous standby, which can be promoted without the latest leases.
-// It's the default, so it must not stop a gateway that is already serving: only a standby present at startup counts.
+// This file refuses acquires while there is an asynchronous standby, which can be promoted without the latest leases.
+// It's the default, so it must not stop a gateway that is already serving: a standby that appears later, or whose name
+// is removed from synchronous_standby_names, only causes a warning.
 
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -18,77 +20,99 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
-const standbyInterval = 10 * time.Second // time between background checks for a standby
-
 const (
-	asyncStandbyRisk   = "PostgreSQL has an asynchronous standby, and promoting it could give a lock two owners"
-	asyncStandbyRemedy = "add the standby to synchronous_standby_names, which makes all commits wait for it. " +
-		"If it's a read replica that you never promote, set GATEWAY_POSTGRES_REQUIRE_STANDBY=false"
-
-	asyncStandbyWarning = "acquires get 503, because " + asyncStandbyRisk + ": " + asyncStandbyRemedy
-
-	errAsyncStandby = store.Refusal("No locks are granted, because " + asyncStandbyRisk + ". To fix this, " + asyncStandbyRemedy + ".")
+	standbyInterval = 10 * time.Second // time between background checks for a standby
+	returnInterval  = time.Second      // how long acquires rely on a check that found a known standby disconnected
 )
 
-// findStandbys selects the synchronous standbys' names and whether any standby is connected. An unprivileged user sees
-// little more than the application name of a replication connection, so backup tools are recognized by their default
-// names. Only logical replication connects to a database.
-const findStandbys = `SELECT ` + standbyNames + `, EXISTS (
-	SELECT FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid)
-	WHERE a.datid IS NULL AND r.application_name !~ '^(pg_basebackup|pg_receivewal|barman_)')`
+const asyncStandbyRemedy = "add the standby to synchronous_standby_names, which makes all commits wait for it. " +
+	"If it's a backup program or a read replica that you never promote, set GATEWAY_POSTGRES_REQUIRE_STANDBY=false"
+
+const disconnectedStandbyWarning = "PostgreSQL's asynchronous standby has disconnected, and promoting it could give a lock two owners. " +
+	"Acquires will get 503 if it returns and isn't synchronous. If it's gone for good, this warning ends when the gateway restarts"
+
+// backupTools is a regular expression, for both Go and PostgreSQL, that matches the default application names of backup
+// tools. The pg_probackup tool uses the name of its executable, which may include a version.
+const backupTools = `pg_basebackup|pg_receivewal|barman_\w+|pg_probackup[\w.-]*|pghoard|pgmoneta|wal-g`
+
+// findStandbys selects the fields of a replication. An unprivileged user sees little more than the application name of
+// a replication connection, so backup tools are recognized by that. Pghoard's own WAL receiver and older versions of
+// WAL-G send no name, whereas a standby falls back to its cluster_name or "walreceiver". Only logical replication
+// connects to a database.
+const findStandbys = `SELECT ` + standbyNames + ` <> '', pg_postmaster_start_time(), ARRAY(
+	SELECT DISTINCT r.application_name FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid)
+	WHERE a.datid IS NULL AND r.application_name <> '' AND r.application_name !~ ('^(' || $1 || ')$') ORDER BY 1)`
 
 // replication describes how a primary's commits reach its standbys.
-type replication int
-
-const (
-	noStandby replication = iota
-	asynchronous
-	synchronous
-)
-
-// guardState determines whether a gateway refuses acquires.
-type guardState int
-
-const (
-	unchecked    guardState = iota // the server hasn't responded yet
-	unguarded                      // the primary had no standby, so acquires pass from now on
-	startedAsync                   // refusing until commits are synchronous
-	guarded                        // commits are synchronous
-	becameAsync                    // refusing until commits are synchronous again or no standby is left
-)
-
-// after returns the state that follows a check.
-func (g guardState) after(found replication) guardState {
-	switch {
-	case g == unguarded:
-		return unguarded
-	case found == synchronous:
-		return guarded
-	case g == startedAsync: // even without a standby, because one that is cut off lags the most
-		return startedAsync
-	case found == noStandby: // a failover or the loss of the only standby must not stop the locks
-		return unguarded
-	case g == unchecked:
-		return startedAsync
-	}
-	return becameAsync
+type replication struct {
+	isSynchronous bool      // commits wait for a standby
+	serverStart   time.Time // changes with a failover or a restart
+	standbys      []string  // application names of the connected standbys
 }
 
-func (g guardState) refuses() bool { return g == startedAsync || g == becameAsync }
+func (r replication) isAsynchronous() bool { return !r.isSynchronous && len(r.standbys) > 0 }
+
+// connections tells an operator how to find the standbys.
+func (r replication) connections() string {
+	return `"` + strings.Join(r.standbys, `", "`) + `" in pg_stat_replication`
+}
+
+func (r replication) risk() string {
+	return "PostgreSQL has an asynchronous standby (" + r.connections() + "), and promoting it could give a lock two owners"
+}
+
+func (r replication) refusalWarning() string {
+	return "acquires get 503, because " + r.risk() + ": " + asyncStandbyRemedy
+}
+
+// guardMode determines what a gateway does about an asynchronous standby.
+type guardMode int
+
+const (
+	unchecked   guardMode = iota // the server hasn't responded yet
+	dormant                      // commits are synchronous
+	warningOnly                  // acquires pass
+	enforcing                    // acquires are refused while a standby is connected
+)
+
+// guardState is the outcome of all checks so far.
+type guardState struct {
+	mode guardMode
+	last replication // result of the last check
+}
+
+// after returns the mode that follows a check.
+func (g guardState) after(found replication) guardMode {
+	// If commits stop being synchronous on the same server, the operator has cleared the name. That is the remedy for a
+	// vanished standby, which stays listed until wal_sender_timeout has passed. A new server lists only live standbys.
+	isNewServer := g.mode == dormant && !found.serverStart.Equal(g.last.serverStart)
+
+	switch {
+	case found.isSynchronous:
+		return dormant
+	case g.mode == enforcing:
+		return enforcing
+	case found.isAsynchronous() && (g.mode == unchecked || isNewServer):
+		return enforcing
+	}
+	return warningOnly
+}
+
+func (g guardState) refuses() bool { return g.mode == enforcing && g.last.isAsynchronous() }
 
 // standbyGuard holds the results of the checks for a standby.
 type standbyGuard struct {
-	checks singleflight.Group
+	checks    singleflight.Group
+	lastCheck wait.LastTime
 
 	mu    sync.Mutex
 	state guardState
-	found replication // result of the last check
 }
 
-func (g *standbyGuard) load() (guardState, replication) {
+func (g *standbyGuard) load() guardState {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.state, g.found
+	return g.state
 }
 
 // note records the result of a check and reports whether refusals begin with it.
@@ -97,8 +121,8 @@ func (g *standbyGuard) note(found replication) bool {
 	defer g.mu.Unlock()
 
 	wasRefusing := g.state.refuses()
-	g.state = g.state.after(found)
-	g.found = found
+	g.state = guardState{mode: g.state.after(found), last: found}
+	g.lastCheck.Note()
 	return g.state.refuses() && !wasRefusing
 }
 
@@ -108,13 +132,16 @@ func (c Config) guardsStandby() bool { return !c.RequireStandby && !c.NoStandbyC
 // admitAcquire returns an error if no lock may be granted. It checks the server before every refusal, so that the remedy
 // works immediately.
 func (s *pgStore) admitAcquire(ctx context.Context) error {
-	state, _ := s.guard.load()
+	isRecent := s.guard.lastCheck.IsWithin(returnInterval) // read first, so that the state is at least as recent
+	state := s.guard.load()
 	lastCommitWasAsync := s.standbys.Load() != nil && !s.isSynchronous()
 
 	switch {
-	case !s.config.guardsStandby(), state == unguarded, state == guarded && !lastCommitWasAsync:
+	case !s.config.guardsStandby(), state.mode == warningOnly, state.mode == dormant && !lastCommitWasAsync:
 		return nil
-	case state == unchecked:
+	case state.mode == enforcing && !state.refuses() && isRecent:
+		return nil
+	case state.mode == unchecked:
 		if err := s.checkReplication(ctx, s.decisionPool); err != nil {
 			return fmt.Errorf("%w: %w", store.ErrNotApplied, err)
 		}
@@ -124,8 +151,8 @@ func (s *pgStore) admitAcquire(ctx context.Context) error {
 		}
 	}
 
-	if state, _ := s.guard.load(); state.refuses() {
-		return errAsyncStandby
+	if state := s.guard.load(); state.refuses() {
+		return store.Refusal("No locks are granted, because " + state.last.risk() + ". To fix this, " + asyncStandbyRemedy + ".")
 	}
 	return nil
 }
@@ -138,7 +165,7 @@ func (s *pgStore) checkReplication(ctx context.Context, db *postgres.DB) error {
 
 		found, err := s.readReplication(ctx, db)
 		if err == nil && s.guard.note(found) {
-			s.log.Warn(asyncStandbyWarning)
+			s.log.Warn(found.refusalWarning())
 		}
 		return nil, err
 	})
@@ -151,27 +178,15 @@ func (s *pgStore) checkReplication(ctx context.Context, db *postgres.DB) error {
 	}
 }
 
-func (s *pgStore) readReplication(ctx context.Context, db *postgres.DB) (replication, error) {
-	var names string
-	var hasStandby bool
-	err := db.With(ctx, func(conn *pgx.Conn) error {
-		err := conn.QueryRow(ctx, findStandbys).Scan(&names, &hasStandby)
+func (s *pgStore) readReplication(ctx context.Context, db *postgres.DB) (found replication, err error) {
+	err = db.With(ctx, func(conn *pgx.Conn) error {
+		err := conn.QueryRow(ctx, findStandbys, backupTools).Scan(&found.isSynchronous, &found.serverStart, &found.standbys)
 		if postgres.Code(err) == postgres.NoPrivilege { // some servers hide their statistics views
-			return conn.QueryRow(ctx, "SELECT "+standbyNames).Scan(&names)
+			return conn.QueryRow(ctx, "SELECT "+standbyNames+" <> ''").Scan(&found.isSynchronous)
 		}
 		return err
 	})
-	if err != nil {
-		return noStandby, err
-	}
-
-	switch {
-	case names != "":
-		return synchronous, nil
-	case hasStandby:
-		return asynchronous, nil
-	}
-	return noStandby, nil
+	return found, err
 }
 
 // watchStandbys keeps the problems and warnings up to date until ctx is done.
@@ -183,19 +198,19 @@ func (s *pgStore) watchStandbys(ctx context.Context) {
 
 // problems returns a problem while acquires are refused.
 func (g *standbyGuard) problems() []health.Problem {
-	switch state, found := g.load(); {
-	case !state.refuses():
-		return nil
-	case found == noStandby:
-		return []health.Problem{health.StandbyAsynchronous.New("The standby has disconnected. If it's gone for good, restart the gateway")}
+	if state := g.load(); state.refuses() {
+		return []health.Problem{health.StandbyAsynchronous.New("see " + state.last.connections())}
 	}
-	return []health.Problem{health.StandbyAsynchronous.New("")}
+	return nil
 }
 
 // Warnings implements health.Warner.
 func (s *pgStore) Warnings() []string {
-	if state, found := s.guard.load(); state == unguarded && found == asynchronous {
-		return []string{"GATEWAY_STORE: " + asyncStandbyRisk + ". After this gateway's next start, acquires will get 503. To prevent that, " + asyncStandbyRemedy}
+	switch state := s.guard.load(); {
+	case state.mode == warningOnly && state.last.isAsynchronous():
+		return []string{"GATEWAY_STORE: " + state.last.risk() + ". After this gateway's next start, acquires will get 503. To prevent that, " + asyncStandbyRemedy}
+	case state.mode == enforcing && !state.refuses():
+		return []string{"GATEWAY_STORE: " + disconnectedStandbyWarning}
 	}
 	return nil
 }
