@@ -63,6 +63,10 @@ type Route struct {
 
 	APIIgnoresMethodField bool // true if the API never lets a _method field in the body override the HTTP method
 
+	// LimitsEveryIP is true if IPRequestsPerMinute counts callers with a credential too. The policy never sets it; routing
+	// does, for a request that the API might take for one of a route with "auth: off".
+	LimitsEveryIP bool
+
 	IPRequestsPerMinute Inherited[int64] // per-IP limit on unauthenticated and anon-key requests, at each gateway
 	MaxBody             Inherited[int64] // maximum request body size, in bytes
 	BufferBody          Inherited[bool]  // whether bodies are buffered; From is empty if the default applies

@@ -29,6 +29,7 @@ func (r *Route) guardedBy(bare *Route) *Route {
 	}
 	both.keepCredentials(r, bare)
 	both.keepChecks(r, bare)
+	both.keepIPLimits(r, bare)
 
 	var a access
 	switch both.Requirement { // a list of projects is slow to index, so reuse the result if possible
@@ -127,7 +128,20 @@ func shared[T auth.Kind | string](a, b []T) []T {
 	return slices.DeleteFunc(slices.Clone(a), func(value T) bool { return !slices.Contains(b, value) })
 }
 
-// keepChecks adds the literal route's filters, lock, allowed_ips, max_body and per-IP limit to r. A request can be checked
+// keepIPLimits applies the lower of the two routes' per-IP limits. A request can be added to only one counter, so it's
+// bare's if bare has a limit. It counts everyone whom bare counts, even if r now checks credentials.
+func (r *Route) keepIPLimits(literal, bare *Route) {
+	r.LimitsEveryIP = bare.limitsEveryIP()
+
+	switch limit := literal.IPRequestsPerMinute; {
+	case bare.IPRequestsPerMinute.Value == 0:
+		r.IPRequestsPerMinute = limit
+	case limit.Value > 0:
+		r.IPRequestsPerMinute.Value = min(limit.Value, bare.IPRequestsPerMinute.Value)
+	}
+}
+
+// keepChecks adds the literal route's filters, lock, allowed_ips and max_body to r. A request can be checked
 // against only one lock and one list, so r admits nobody if it would need two.
 func (r *Route) keepChecks(literal, bare *Route) {
 	if missing := literal.FiltersBeyond(bare.Filters.Value); len(missing) > 0 {
@@ -137,11 +151,6 @@ func (r *Route) keepChecks(literal, bare *Route) {
 
 	if bare.allowsLargerBody(literal) {
 		r.MaxBody = literal.MaxBody
-	}
-
-	own, limit := r.IPRequestsPerMinute.Value, literal.IPRequestsPerMinute.Value
-	if limit > 0 && (own == 0 || own > limit) {
-		r.IPRequestsPerMinute = literal.IPRequestsPerMinute
 	}
 
 	hasConflict := false

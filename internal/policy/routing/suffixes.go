@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/policy/routekey"
 )
 
@@ -41,7 +42,8 @@ func (t *Table) chooseBare(c *candidates, r *Route, method string, q *Request) (
 	}
 
 	// A lock that takes its name from the path can't be applied, because the name depends on the reading.
-	if usual != nil && (q.evades(r, usual) || r.allowsLargerBody(usual)) && !strings.Contains(usual.Lock.Value, "{") {
+	isStricter := usual != nil && (q.evades(r, usual) || r.allowsLargerBody(usual) || q.skipsIPLimit(r, usual))
+	if isStricter && !strings.Contains(usual.Lock.Value, "{") {
 		bare = usual
 	}
 
@@ -93,6 +95,23 @@ func spellsLastName(k *routekey.Key, path string) bool {
 func (r *Route) allowsLargerBody(other *Route) bool {
 	own, limit := r.MaxBody.Value, other.MaxBody.Value
 	return limit > 0 && (own == 0 || own > limit)
+}
+
+// skipsIPLimit reports whether r might admit the request without adding it to a per-IP counter that the other route adds
+// it to. Even a lower limit with a counter of its own would give a client both allowances.
+func (q *Request) skipsIPLimit(r, other *Route) bool {
+	if other.IPRequestsPerMinute.Value == 0 {
+		return false
+	}
+
+	exemptsCredentials := other.limitsEveryIP() && r.Auth != configs.ProxyAuthOff
+	mayLackCredential := r.AdmitsUnauthenticated() || q.PreflightFor != ""
+	return exemptsCredentials || (mayLackCredential && r.IPRequestsPerMinute.From != other.IPRequestsPerMinute.From)
+}
+
+// limitsEveryIP reports whether the route has a per-IP limit that no credential is exempt from.
+func (r *Route) limitsEveryIP() bool {
+	return r.Auth == configs.ProxyAuthOff && r.IPRequestsPerMinute.Value > 0
 }
 
 // mightReachStricterStem is like [Route.mightReachStricter] for the path's stems. It considers only areas that clients

@@ -63,7 +63,7 @@ func (a *Admission) Admit(c *fasthttp.RequestCtx, r *request.Record, route polic
 		return err
 	}
 
-	if isUnauthenticated := r.Caller.Kind == "" || r.Caller.Kind == auth.Anon; isUnauthenticated {
+	if isUnauthenticated := r.Caller.Kind == "" || r.Caller.Kind == auth.Anon; isUnauthenticated || route.LimitsEveryIP {
 		r.Terms.PerAddress = perAddress.Value
 	}
 	if err := a.Permit(c, r); err != nil {

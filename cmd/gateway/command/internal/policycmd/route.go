@@ -209,6 +209,8 @@ func explainRoute(table io.Writer, routes *routing.Table, route *routing.Route, 
 	switch {
 	case route.Auth == configs.ProxyAuthOff:
 		fmt.Fprintln(table, "No project limits apply to this path: without authentication, requests have no project.")
+	case route.LimitsEveryIP:
+		fmt.Fprintln(table, "The per-IP limit counts all requests, as it does without the suffix.")
 	case route.IPRequestsPerMinute.Value > 0:
 		fmt.Fprintln(table, "The per-IP limit counts only requests with an anon key or no credential.")
 	}
