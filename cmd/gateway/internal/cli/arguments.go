@@ -115,19 +115,41 @@ func (p Program) checkUnexpected(cmd *cobra.Command) error {
 	return &usageError{problem: errors.New("unexpected argument" + mention("%q", extra)), typed: ExtraArgument}
 }
 
-// checkLastFlag returns an error if the flag before another program's command line lacks its value, as in
-// "--holder $UNSET -- COMMAND". pflag would take the "--" as the value.
-func (c Command) checkLastFlag(words []string) error {
-	dash := slices.Index(words, "--")
-	if !c.Takes.Command || dash < 1 {
-		return nil
-	}
+// checkFlagValues returns an error if a flag is followed by another flag instead of its value, as in "--id $UNSET
+// --role=anon", or by the "--" before another program's command line. pflag would take either as the value.
+func (c Command) checkFlagValues(flags *pflag.FlagSet, words []string) error {
+	for len(words) > 1 && words[0] != "--" {
+		name, isFlag := strings.CutPrefix(words[0], "--")
+		words = words[1:]
 
-	name, isFlag := strings.CutPrefix(words[dash-1], "--")
-	if flag := c.Flags().Lookup(name); isFlag && flag != nil && flag.NoOptDefVal == "" {
-		return missingValue(flag)
+		flag := flags.Lookup(name)
+		if takesValue := isFlag && flag != nil && flag.NoOptDefVal == ""; !takesValue {
+			continue
+		}
+
+		if words[0] == "--" && c.Takes.Command {
+			return missingValue(flag)
+		}
+		if next := flagNamedBy(flags, words[0]); next != nil {
+			return Misusef("--%s needs a value, but --%s follows it; if that is the value, write --%[1]s=VALUE", flag.Name, next.Name)
+		}
+		words = words[1:]
 	}
 	return nil
+}
+
+// flagNamedBy returns the flag that a word is meant as, even if its dashes are wrong, or nil.
+func flagNamedBy(flags *pflag.FlagSet, word string) *pflag.Flag {
+	typed, _, _ := strings.Cut(spelling.Plain(word), "=")
+	name := strings.TrimLeft(typed, "-")
+
+	switch {
+	case name == typed:
+		return nil
+	case len(name) == 1:
+		return flags.ShorthandLookup(name)
+	}
+	return flags.Lookup(name)
 }
 
 // checkDash returns an error if arg is a flag whose hyphens a word processor has replaced with a dash.
