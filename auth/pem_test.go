@@ -100,6 +100,11 @@ func TestKeyFile_DistinguishesOtherFormatsFromBrokenJSON(t *testing.T) {
 		"a .env file":      {"URL=${HOST}\nKEY=" + strconv.Quote(key), neither},
 		"empty":            {"", neither},
 
+		"UTF-16 without a mark": {strings.Join(strings.Split(key, ""), "\x00"), "line 1: byte 0x00 is not UTF-8 text; the file may be in UTF-16"},
+		"UTF-32":                {"\xff\xfe\x00\x00{\x00\x00\x00}\x00\x00\x00", "UTF-32"},
+		"Latin-1":               {"{\"keys\": [\n\xa0{}]}", "line 2: byte 0xA0 is not UTF-8 text"},
+		"Ctrl-Z":                {"{\"keys\": []}\n\x1a", "line 2: control character U+001A"},
+
 		"an extra comma":  {"{\"keys\": [\n{},\n]}", "line 3: invalid JSON"},
 		"single quotes":   {"\n{'keys': []}", "line 2: invalid JSON"},
 		"a comment first": {"// login\n{\"keys\": []}", "line 1: invalid JSON"},

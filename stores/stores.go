@@ -45,12 +45,7 @@ func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 // RateLimits returns an opener for GATEWAY_RATE_LIMIT_STORE. You need it only if you use a custom opener instead of
 // [FromSettings]. In that case, your opener must pass the result to store.Options.RateLimits.
 func RateLimits(settings configs.Settings) store.Opener {
-	url := settings.RateLimitStore
-	config := redisstore.Config{URL: string(url.Bytes()), Mode: redisstore.Mode(url.RedisMode())}
-	if url.Scheme == configs.SchemeRediss {
-		config.TLS = settings.RedisTLS
-	}
-
+	config := redisRateLimits(settings)
 	return func(options store.Options) (store.Store, error) {
 		s, err := redisstore.RateLimitsAt(config)(options)
 		if err != nil {
@@ -58,6 +53,15 @@ func RateLimits(settings configs.Settings) store.Opener {
 		}
 		return s, nil
 	}
+}
+
+func redisRateLimits(settings configs.Settings) redisstore.Config {
+	url := settings.RateLimitStore
+	config := redisstore.Config{URL: string(url.Bytes()), Mode: redisstore.Mode(url.RedisMode())}
+	if url.Scheme == configs.SchemeRediss {
+		config.TLS = settings.RedisTLS
+	}
+	return config
 }
 
 // Registry opens the registry specified by GATEWAY_REGISTRY. Assign it to gateway.Config.Registry. It succeeds even if
@@ -96,16 +100,20 @@ func openLocks(settings configs.Settings, options store.Options) (store.Store, e
 		config := pgstore.Config{URL: url, RequireStandby: settings.PostgresRequireStandby, NoStandbyCheck: settings.PostgresStandbyCheckOff}
 		return pgstore.At(config)(options)
 	case configs.SchemeRedis, configs.SchemeRediss, configs.SchemeUnix:
-		return redisstore.At(redisstore.Config{
-			URL:           url,
-			Mode:          redisstore.Mode(settings.RedisMode),
-			TLS:           locksTLS(settings),
-			MinReplicas:   minReplicas(settings),
-			NoPersistence: !settings.RedisRequirePersistence,
-			Recovery:      cmp.Or(settings.RedisRecovery, redisstore.NoRecovery),
-		})(options)
+		return redisstore.At(redisLocks(settings))(options)
 	}
 	return nil, errors.New("missing; get the settings from configs.Load")
+}
+
+func redisLocks(settings configs.Settings) redisstore.Config {
+	return redisstore.Config{
+		URL:           string(settings.Store.Bytes()),
+		Mode:          redisstore.Mode(settings.RedisMode),
+		TLS:           locksTLS(settings),
+		MinReplicas:   minReplicas(settings),
+		NoPersistence: !settings.RedisRequirePersistence,
+		Recovery:      cmp.Or(settings.RedisRecovery, redisstore.NoRecovery),
+	}
 }
 
 func minReplicas(settings configs.Settings) int {
@@ -124,7 +132,14 @@ func locksTLS(settings configs.Settings) *tls.Config {
 	return settings.RedisTLS
 }
 
-func history(settings configs.Settings) audit.Keeper {
+// historyServer is the configuration of a server that keeps the audit history.
+type historyServer interface {
+	audit.Keeper
+	Validate() error
+}
+
+// history returns nil unless the history has its own server.
+func history(settings configs.Settings) historyServer {
 	place := settings.AuditHistory
 	url := string(place.URL.Bytes())
 	mode := redisstore.Mode(place.RedisMode)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 
 	"github.com/project-locks/gateway/auth"
@@ -42,35 +43,50 @@ func Verifier(settings configs.Settings, keys *auth.KeyURL, issuers *auth.Issuer
 
 // CheckKeys validates the configured keys and fetches each key set once.
 func CheckKeys(ctx context.Context, settings configs.Settings) error {
-	issuers := settings.Policy.Issuers()
-	issuerErrs := make([]error, len(issuers))
-	var fetches sync.WaitGroup
-
-	for i, issuer := range issuers {
-		fetches.Go(func() {
-			if err := issuer.CheckKeys(ctx); err != nil {
-				issuerErrs[i] = fmt.Errorf("GATEWAY_POLICY_FILE: issuer %s: %w", issuer.Name, err)
+	var fetchErr error
+	var fetch sync.WaitGroup
+	if settings.JWKSURL.IsSet() {
+		fetch.Go(func() {
+			if err := auth.CheckKeyURL(ctx, string(settings.JWKSURL.Bytes())); err != nil {
+				fetchErr = fmt.Errorf("GATEWAY_JWKS_URL: %s: %w", settings.JWKSURL, err)
 			}
 		})
 	}
 
-	ownErr := checkOwnKeys(ctx, settings)
+	issuersErr := checkIssuers(ctx, settings.Policy.Issuers())
+	fetch.Wait()
+	return errors.Join(checkOwnKeys(settings), fetchErr, issuersErr)
+}
+
+// CheckKeyFiles is like [CheckKeys], but fetches nothing. These are the keys that a gateway needs in order to start.
+func CheckKeyFiles(ctx context.Context, settings configs.Settings) error {
+	withFiles := slices.DeleteFunc(slices.Clone(settings.Policy.Issuers()), func(i auth.Issuer) bool { return i.JWKSFile == "" })
+	return errors.Join(checkOwnKeys(settings), checkIssuers(ctx, withFiles))
+}
+
+func checkIssuers(ctx context.Context, issuers []auth.Issuer) error {
+	errs := make([]error, len(issuers))
+	var fetches sync.WaitGroup
+	for i, issuer := range issuers {
+		fetches.Go(func() {
+			if err := issuer.CheckKeys(ctx); err != nil {
+				errs[i] = fmt.Errorf("GATEWAY_POLICY_FILE: issuer %s: %w", issuer.Name, err)
+			}
+		})
+	}
+
 	fetches.Wait()
-	return errors.Join(ownErr, errors.Join(issuerErrs...))
+	return errors.Join(errs...)
 }
 
 // checkOwnKeys validates the signing keys that come from the settings rather than from the policy's issuers. It builds
 // the verifier with an empty auth.KeyURL or auth.Issuers, to mimic a gateway that has just started and fetched no keys
 // yet.
-func checkOwnKeys(ctx context.Context, settings configs.Settings) error {
-	if !settings.JWKSURL.IsSet() {
-		_, err := Verifier(settings, nil, new(auth.Issuers))
-		return err
+func checkOwnKeys(settings configs.Settings) error {
+	var keysAtURL *auth.KeyURL
+	if settings.JWKSURL.IsSet() {
+		keysAtURL = new(auth.KeyURL)
 	}
-
-	_, err := Verifier(settings, new(auth.KeyURL), nil)
-	if fetchErr := auth.CheckKeyURL(ctx, string(settings.JWKSURL.Bytes())); fetchErr != nil {
-		err = errors.Join(err, fmt.Errorf("GATEWAY_JWKS_URL: %s: %w", settings.JWKSURL, fetchErr))
-	}
+	_, err := Verifier(settings, keysAtURL, new(auth.Issuers))
 	return err
 }

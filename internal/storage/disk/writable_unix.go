@@ -1,6 +1,6 @@
 //go:build unix
 
-package configs
+package disk
 
 import "golang.org/x/sys/unix"
 
