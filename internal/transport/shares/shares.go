@@ -20,16 +20,15 @@ func New[Client comparable](limit int) Shares[Client] {
 }
 
 // Allows reports whether the client may have another slot.
-func (s *Shares[Client]) Allows(client Client) bool { return s.AllowsAll(client, 1) }
-
-// AllowsAll reports whether the client may have n more slots.
-func (s *Shares[Client]) AllowsAll(client Client, n int) bool {
-	beforeLast := n - 1
-	return isWithinShare(s.Clients[client]+beforeLast, s.Limit-s.Used-beforeLast)
+func (s *Shares[Client]) Allows(client Client) bool {
+	return IsWithinShare(s.Clients[client], s.Limit-s.Used)
 }
 
-// isWithinShare reports whether a client may take another slot, given how many it has and how many are free.
-func isWithinShare(has, free int) bool { return has < 3*free }
+// IsWithinShare reports whether a client may take another slot, given how many it has and how many are free.
+func IsWithinShare(has, free int) bool { return has < 3*free }
+
+// MostForOne returns how many of limit slots a lone client can take.
+func MostForOne(limit int) int { return limit - limit/4 }
 
 // Take takes a slot if the client may have one, and reports whether it did.
 func (s *Shares[Client]) Take(client Client) bool {

@@ -22,6 +22,7 @@ func newPage() *page { return pagePool.Get().(*page) } //nolint:errcheck,forcety
 type Body struct {
 	spool      *Spool
 	owner      Owner
+	account    Owner      // where the budgets count the body; see budget
 	descriptor Descriptor // nil if only the spool limits the files
 
 	pages []*page
@@ -47,14 +48,14 @@ type Descriptor interface {
 
 // NewBody returns an empty body that draws on owner's shares. The descriptor may be nil.
 func (s *Spool) NewBody(owner Owner, descriptor Descriptor) *Body {
-	return &Body{spool: s, owner: owner, descriptor: descriptor}
+	return &Body{spool: s, owner: owner, account: owner.arriving(), descriptor: descriptor}
 }
 
 // Len returns the number of bytes that have yet to be read.
 func (b *Body) Len() int64 { return b.length }
 
-// ReadFrom stores everything that r returns until io.EOF. It returns r's error, [ErrNoSpace], [ErrTooManyFiles] or
-// [ErrUnusable]. After an error, the body is empty and holds no resources.
+// ReadFrom stores everything that r returns until io.EOF. It returns r's error, [ErrTooLarge], [ErrNoSpace],
+// [ErrTooManyFiles] or [ErrUnusable]. After an error, the body is empty and holds no resources.
 func (b *Body) ReadFrom(r io.Reader) (int64, error) {
 	b.tail = newPage()
 	for {
@@ -62,17 +63,28 @@ func (b *Body) ReadFrom(r io.Reader) (int64, error) {
 		b.tailSize += n
 		b.length += int64(n)
 		if errors.Is(err, io.EOF) {
+			b.complete()
 			return b.length, nil
 		}
 
 		if err == nil && b.tailSize == PageSize {
-			err = b.storeTail()
+			err = b.spool.noted(b.storeTail())
 		}
 		if err != nil {
 			received := b.length
 			b.release() // right away, so that other bodies don't fail too
 			return received, err
 		}
+	}
+}
+
+// complete counts what the body holds against its upstream, which from now on decides how long it stays.
+func (b *Body) complete() {
+	b.account = b.owner
+	b.spool.pages.complete(b.owner, len(b.pages))
+	b.spool.blocks.complete(b.owner, b.blocks)
+	if b.file != nil {
+		b.spool.files.complete(b.owner, 1)
 	}
 }
 
@@ -92,7 +104,7 @@ func (b *Body) storeTail() error {
 
 func (b *Body) writeToFile(part []byte) error {
 	if b.fileSize == int64(b.blocks)*blockSize {
-		if err := b.spool.takeBlock(b.owner); err != nil {
+		if err := b.spool.takeBlock(b.owner, b.length); err != nil {
 			return err
 		}
 		b.blocks++
@@ -116,7 +128,7 @@ func (b *Body) openFile() (err error) {
 		return ErrTooManyFiles
 	}
 	if b.descriptor != nil && !b.descriptor.Take() {
-		b.spool.files.release(b.owner, 1)
+		b.spool.files.release(b.account, 1)
 		return ErrTooManyFiles
 	}
 
@@ -131,7 +143,7 @@ func (b *Body) releaseDescriptor() {
 	if b.descriptor != nil {
 		b.descriptor.Release()
 	}
-	b.spool.files.release(b.owner, 1)
+	b.spool.files.release(b.account, 1)
 }
 
 // Read implements io.Reader. Like WriteTo, it frees the body as it goes, because the response may take much longer than
@@ -173,7 +185,7 @@ func (b *Body) load() error {
 		b.setCurrent(b.pages[0], PageSize)
 		b.pages[0] = nil
 		b.pages = b.pages[1:]
-		b.spool.pages.release(b.owner, 1)
+		b.spool.pages.release(b.account, 1)
 	case b.file != nil:
 		return b.loadFromFile()
 	default:
@@ -223,7 +235,7 @@ func (b *Body) Close() error {
 func (b *Body) release() {
 	b.releaseFile()
 	if len(b.pages) > 0 {
-		b.spool.pages.release(b.owner, len(b.pages))
+		b.spool.pages.release(b.account, len(b.pages))
 	}
 
 	freePages(b.pages...)
@@ -240,7 +252,7 @@ func (b *Body) releaseFile() {
 	}
 
 	if b.blocks > 0 {
-		b.spool.blocks.release(b.owner, b.blocks)
+		b.spool.blocks.release(b.account, b.blocks)
 		b.blocks = 0
 	}
 }

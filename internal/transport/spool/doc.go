@@ -13,4 +13,7 @@
 // Each body has an [Owner], which can take three quarters of what the other owners leave of each resource. Only bytes
 // that have arrived count. If declared lengths were reserved, a client could use up its owner's share without sending
 // anything.
+//
+// If there are several upstreams, one that hangs must not block the others. So an owner's complete bodies count only
+// against its share for their upstream, and an upstream gets no more once it has seven times as much as is free.
 package spool

@@ -5,13 +5,15 @@ import (
 	"fmt"
 	"io/fs"
 	"math"
-	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/storage/disk"
+	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/internal/transport/shares"
+	"github.com/project-locks/gateway/internal/wait"
 )
 
 // Sizes in bytes.
@@ -22,8 +24,9 @@ const (
 	memoryBudget  = 32 << 20
 )
 
-// Reasons why a body can't be stored. Nothing is wrong with the body itself.
+// Reasons why a body can't be stored.
 var (
+	ErrTooLarge     = errors.New("the request body is too large for the free disk space") // even if it were the only one
 	ErrNoSpace      = errors.New("request bodies have used up their share of the disk space")
 	ErrTooManyFiles = errors.New("request bodies have used up their share of the file descriptors")
 	ErrUnusable     = errors.New("can't buffer request bodies in a temporary file") // always wraps the system's error
@@ -36,6 +39,17 @@ const Advice = "set TMPDIR (TMP on Windows) to a writable directory with free sp
 type Owner struct {
 	IsAuthenticated bool
 	Project         uuid.UUID // zero for the platform's users
+
+	// Upstream is where the bodies go, or nil if there is only one place. Complete bodies count only against the share
+	// for their own upstream, so one that hangs doesn't block uploads to the others. Arriving bodies count against
+	// every share, so that slow clients gain nothing by using several upstreams.
+	Upstream *shares.Group
+}
+
+// arriving returns the account for o's incomplete bodies.
+func (o Owner) arriving() Owner {
+	o.Upstream = nil
+	return o
 }
 
 // Spool holds the budgets for a set of bodies. It's safe for concurrent use.
@@ -44,18 +58,21 @@ type Spool struct {
 	FreeSpace func(dir string) (int64, error)
 
 	dir     string
-	pages   budget
-	blocks  budget
-	files   budget
+	pages   *budget
+	blocks  *budget
+	files   *budget
 	written atomic.Int64 // bytes in the files; lags behind blocks, which are taken in advance
+
+	lastUnusable wait.LastTime // when a body last failed with ErrUnusable
+	lastTooLarge wait.LastTime // the same for ErrTooLarge
 }
 
 // New returns a Spool that keeps up to maxFiles temporary files in dir. It doesn't touch dir until a body needs it.
 func New(dir string, maxFiles int) *Spool {
 	s := &Spool{FreeSpace: disk.Free, dir: dir}
-	s.pages.shares = shares.New[Owner](memoryBudget / PageSize)
-	s.blocks.shares = shares.New[Owner](0) // measureDisk sets the limit
-	s.files.shares = shares.New[Owner](maxFiles)
+	s.pages = newBudget(memoryBudget / PageSize)
+	s.blocks = newBudget(0) // measureDisk sets the limit
+	s.files = newBudget(maxFiles)
 	return s
 }
 
@@ -96,7 +113,10 @@ func (s *Spool) CheckLength(owner Owner, length int64) error {
 	}
 
 	if err := s.measureDisk(); err != nil {
-		return err
+		return s.noted(err)
+	}
+	if length-PageSize > s.largestBody() { // the last page needs no disk space
+		return s.noted(ErrTooLarge)
 	}
 	if !s.blocks.allows(owner, blocksIn(onDisk-1)+1) {
 		return ErrNoSpace
@@ -105,6 +125,34 @@ func (s *Spool) CheckLength(owner Owner, length int64) error {
 		return ErrTooManyFiles
 	}
 	return nil
+}
+
+// largestBody returns how many bytes of a body fit in an otherwise empty Spool, as of the last measurement.
+func (s *Spool) largestBody() int64 { return memoryPerBody + int64(s.blocks.mostForOne())*blockSize }
+
+// noted returns err, and remembers it for Warnings if trying again won't help.
+func (s *Spool) noted(err error) error {
+	switch {
+	case errors.Is(err, ErrUnusable):
+		s.lastUnusable.Note()
+	case errors.Is(err, ErrTooLarge):
+		s.lastTooLarge.Note()
+	}
+	return err
+}
+
+// Warnings describes the recent refusals that only an operator can fix.
+func (s *Spool) Warnings() (warnings []string) {
+	const recently, prefix = 5 * time.Minute, "in the last five minutes, uploads were refused because "
+
+	if s.lastUnusable.IsWithin(recently) {
+		warnings = append(warnings, prefix+"their temporary files couldn't be written; "+Advice)
+	}
+	if s.lastTooLarge.IsWithin(recently) {
+		warnings = append(warnings, fmt.Sprintf(prefix+"the free space in TMPDIR (%s) allows only about %s for one body; "+
+			"give it three times the size of your uploads, or set max_body to refuse them sooner", s.dir, humanize.BinarySize(s.largestBody())))
+	}
+	return warnings
 }
 
 // Usage describes what a Spool's bodies hold.
@@ -119,10 +167,13 @@ func (s *Spool) Usage() Usage {
 	return Usage{Memory: int64(s.pages.used()) * PageSize, Disk: s.written.Load(), Files: s.files.used()}
 }
 
-// takeBlock takes one block of disk space for owner.
-func (s *Spool) takeBlock(owner Owner) error {
+// takeBlock takes one block of disk space for a body of which length bytes have arrived.
+func (s *Spool) takeBlock(owner Owner, length int64) error {
 	if err := s.measureDisk(); err != nil {
 		return err
+	}
+	if length > s.largestBody() {
+		return ErrTooLarge
 	}
 	if !s.blocks.take(owner) {
 		return ErrNoSpace
@@ -145,44 +196,6 @@ func (s *Spool) measureDisk() error {
 }
 
 // blocksIn returns the number of whole blocks in size bytes. The cap keeps the arithmetic on shares from overflowing.
-func blocksIn(size int64) int { return int(min(size/blockSize, math.MaxInt/8)) }
+func blocksIn(size int64) int { return int(min(size/blockSize, math.MaxInt/16)) }
 
 func unusable(err error) error { return fmt.Errorf("%w: %w", ErrUnusable, err) }
-
-// budget divides one resource among owners.
-type budget struct {
-	mu     sync.Mutex
-	shares shares.Shares[Owner]
-}
-
-func (b *budget) allows(owner Owner, n int) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.shares.AllowsAll(owner, n)
-}
-
-func (b *budget) take(owner Owner) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.shares.Take(owner)
-}
-
-func (b *budget) release(owner Owner, n int) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for range n {
-		b.shares.Release(owner)
-	}
-}
-
-func (b *budget) setLimit(limit int) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.shares.Limit = limit
-}
-
-func (b *budget) used() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.shares.Used
-}

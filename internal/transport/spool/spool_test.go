@@ -13,6 +13,8 @@ import (
 	"testing/iotest"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/transport/shares"
 )
 
 const mib = 1 << 20
@@ -31,6 +33,11 @@ func newSpool(t *testing.T, free *int64, maxFiles int) *Spool {
 	t.Cleanup(func() {
 		if got := s.Usage(); got != (Usage{}) || s.blocks.used() != 0 {
 			t.Errorf("after all bodies were closed: got %+v and %d blocks in use, want nothing", got, s.blocks.used())
+		}
+		for _, b := range []*budget{s.pages, s.blocks, s.files} {
+			if len(b.byAccount)+len(b.byUpstream) > 0 {
+				t.Errorf("after all bodies were closed: got the accounts %v and %v, want none", b.byAccount, b.byUpstream)
+			}
 		}
 	})
 	return s
@@ -165,7 +172,7 @@ func TestSpool_FilesTakeAtMostHalfOfTheFreeSpace(t *testing.T) {
 func TestSpool_OneOwnerLeavesDiskSpaceForOthers(t *testing.T) {
 	s := newSpool(t, new(int64(16*mib)), 100)
 
-	wantStore(t, s, public, mib+6*mib+PageSize, ErrNoSpace)
+	wantStore(t, s, public, mib+6*mib+PageSize, ErrTooLarge)
 	wantStore(t, s, public, mib+6*mib, nil)
 	wantStore(t, s, public, mib+PageSize, ErrNoSpace)
 
@@ -196,6 +203,50 @@ func TestSpool_OneOwnerLeavesFilesForOthers(t *testing.T) {
 
 	wantStore(t, s, project, size, nil)
 	wantStore(t, s, project, size, ErrTooManyFiles)
+}
+
+func TestSpool_BodyThatWouldFitInMemoryIsNeverTooLarge(t *testing.T) {
+	s := newSpool(t, new(int64(0)), 100)
+	s.pages.setLimit(0) // as if other bodies had all the memory
+
+	wantStore(t, s, public, mib, ErrNoSpace)
+}
+
+func TestSpool_HungUpstreamLeavesFilesForOthers(t *testing.T) {
+	s := newSpool(t, new(int64(100*mib)), 16)
+	s.pages.setLimit(0)
+	hung, healthy := new(shares.Group), new(shares.Group)
+
+	for range 10 {
+		owner := Owner{IsAuthenticated: true, Project: uuid.New(), Upstream: hung}
+		for err := error(nil); err == nil; {
+			err = store(t, s, owner, PageSize+1)
+		}
+
+		owner.Upstream = healthy
+		if err := s.CheckLength(owner, 2*mib); err != nil {
+			t.Fatalf("a body for another upstream with %+v in use: got %v, want no error", s.Usage(), err)
+		}
+	}
+}
+
+// atEnd is an empty reader that calls a function.
+type atEnd func()
+
+func (f atEnd) Read([]byte) (int, error) {
+	f()
+	return 0, io.EOF
+}
+
+func TestSpool_SlowClientsGainNothingFromSeveralUpstreams(t *testing.T) {
+	s := newSpool(t, new(int64(16*mib)), 100)
+	slow := s.NewBody(Owner{Upstream: new(shares.Group)}, nil)
+	t.Cleanup(func() { _ = slow.Close() })
+
+	beforeItEnds := atEnd(func() { wantStore(t, s, Owner{Upstream: new(shares.Group)}, 2*mib, ErrNoSpace) })
+	if _, err := slow.ReadFrom(io.MultiReader(io.LimitReader(zeros{}, 7*mib), beforeItEnds)); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // descriptors is a Descriptor that holds the number of free ones.
@@ -234,7 +285,7 @@ func TestSpool_CheckLengthRefusesOnlyWhatCannotFit(t *testing.T) {
 	s := newSpool(t, new(int64(16*mib)), 100)
 	const largest = mib + 6*mib + PageSize // memory, the owner's share of the disk, and the tail
 
-	for length, want := range map[int64]error{-1: nil, 0: nil, largest: nil, largest + 1: ErrNoSpace, math.MaxInt64: ErrNoSpace} {
+	for length, want := range map[int64]error{-1: nil, 0: nil, largest: nil, largest + 1: ErrTooLarge, math.MaxInt64: ErrTooLarge} {
 		if err := s.CheckLength(public, length); !errors.Is(err, want) {
 			t.Errorf("CheckLength(%d): got %v, want %v", length, err, want)
 		}

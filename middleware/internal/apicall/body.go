@@ -8,6 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/transport/spool"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
@@ -33,6 +34,8 @@ func BufferProblem(err error, elapsed time.Duration) error {
 	var text string
 	var cause error
 	switch {
+	case errors.Is(err, spool.ErrTooLarge):
+		return &request.Problem{Status: http.StatusRequestEntityTooLarge, Code: protocol.CodePayloadTooLarge, Text: eventcode.TooLargeToBuffer}
 	case errors.Is(err, spool.ErrNoSpace):
 		text = eventcode.NoDiskSpace
 	case errors.Is(err, spool.ErrTooManyFiles):

@@ -156,6 +156,7 @@ func (x *exchange) run(entry *shares.Entry) error {
 
 	err := x.roundTrip(entry)
 	isAbandoned := x.lifetime.BeginResponse(x.bill.costFollows()) // from here on, handleDisconnect doesn't touch the record
+	isAbandoned = isAbandoned || x.hasOutlivedClient()
 	x.record.SetTimes(x.times.queue, x.times.upstream)
 
 	x.writing.Lock() // never unlocked: from here on, the supervisor must not write to the client

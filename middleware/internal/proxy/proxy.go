@@ -50,7 +50,6 @@ type Proxy struct {
 	exchanges       exchanges
 	withoutSlot     [len(kindNames)]atomic.Int64 // number of exchanges that failed to get a slot, by kind
 	withoutCapacity atomic.Int64                 // number of exchanges that failed to get a capacity slot
-	tempFileFailure wait.LastTime                // when a body last couldn't be written to a temporary file
 	shortages       [len(kindNames)]shortage
 	spaceShortages  [shares.Limits]shortage
 	closed          chan struct{}

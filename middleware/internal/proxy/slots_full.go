@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/transport/shares"
-	"github.com/project-locks/gateway/internal/transport/spool"
 	"github.com/project-locks/gateway/internal/wait"
 )
 
@@ -62,10 +61,7 @@ func (p *Proxy) Warnings() (warnings []string) {
 		}
 	}
 
-	if p.tempFileFailure.IsWithin(shortageWarningTTL) {
-		warnings = append(warnings, "in the last five minutes, uploads were refused because their temporary files couldn't be written; "+spool.Advice)
-	}
-	return warnings
+	return append(warnings, p.spool.Warnings()...)
 }
 
 func (p *Proxy) describeShortage(k kind) string {

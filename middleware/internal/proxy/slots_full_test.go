@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/transport/spool"
 )
 
 func TestSlotShortage_IsLoggedOncePerMinuteAndShownForFiveMinutes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := &testkit.Log{}
-		p := &Proxy{Logger: slog.New(slog.NewTextHandler(log, nil))}
+		p := &Proxy{Logger: slog.New(slog.NewTextHandler(log, nil)), spool: spool.New(t.TempDir(), 1)}
 		x := &exchange{proxy: p, route: &route{service: &service{}}}
 
 		for range 90 {

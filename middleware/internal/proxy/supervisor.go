@@ -122,9 +122,13 @@ func checkExchanges(all []*exchange, now time.Time) {
 	// Check all connections in one batch, then look closer at the few that may have closed. Making a system call per
 	// client used to account for a third of an idle stream's CPU time.
 	for i, mayHaveClosed := range socket.PeersMayHaveClosed(conns) {
-		if x := due[i]; !mayHaveClosed {
+		switch x := due[i]; {
+		case !mayHaveClosed:
 			x.seenOpen.Store(true)
-		} else if x.clientLeft() && !x.isSendingBuffer() {
+		case !x.clientLeft():
+		case x.isSendingBuffer():
+			x.clientSeemsGone.Store(true)
+		default:
 			x.handleDisconnect()
 		}
 	}

@@ -40,15 +40,16 @@ func (p *Proxy) checkBufferSpace(c *fasthttp.RequestCtx, r *request.Record, rout
 	if header.ContentLength() <= request.SmallBody || !route.buffers(header) {
 		return nil
 	}
-	return p.bufferProblem(p.spool.CheckLength(apicall.BodyOwner(r), int64(header.ContentLength())), 0)
+	return apicall.BufferProblem(p.spool.CheckLength(route.bodyOwner(r), int64(header.ContentLength())), 0)
 }
 
-// bufferProblem is like [apicall.BufferProblem], but also notes a failing temporary file for the gateway's status.
-func (p *Proxy) bufferProblem(err error, elapsed time.Duration) error {
-	if errors.Is(err, spool.ErrUnusable) {
-		p.tempFileFailure.Note()
+// bodyOwner returns the spool owner for the body of a request to the route.
+func (r *route) bodyOwner(record *request.Record) spool.Owner {
+	owner := apicall.BodyOwner(record)
+	if upstream := r.share(); len(upstream.AllGroups) > 1 {
+		owner.Upstream = upstream.Group
 	}
-	return apicall.BufferProblem(err, elapsed)
+	return owner
 }
 
 // bufferBody waits for the whole request body, then checks that the request may still be forwarded. It does nothing if
@@ -92,10 +93,10 @@ func (x *exchange) receiveBody() error {
 	}
 
 	began := x.elapsed()
-	x.buffer = x.proxy.spool.NewBody(apicall.BodyOwner(x.record), &fileDescriptor{x: x})
+	x.buffer = x.proxy.spool.NewBody(x.route.bodyOwner(x.record), &fileDescriptor{x: x})
 	x.upload = x.newUpload()
 	if err := x.upload.fill(x.buffer); err != nil {
-		return x.proxy.bufferProblem(err, x.elapsed()-began)
+		return apicall.BufferProblem(err, x.elapsed()-began)
 	}
 	x.upload = nil
 	x.times.body += x.elapsed() - began
@@ -181,4 +182,11 @@ func (x *exchange) isSendingBuffer() bool {
 		return false
 	}
 	return !x.sent.Load() || socket.HasUnsent(x.conn.Conn) // x.conn doesn't change once an upload has been sent
+}
+
+// hasOutlivedClient reports whether the client disconnected while a buffered body was being sent. The upstream often
+// responds as soon as it has read the body, before the supervisor gets to act on the disconnect.
+func (x *exchange) hasOutlivedClient() bool {
+	isBufferedUpload := x.buffer != nil && x.kind == kindUpload
+	return isBufferedUpload && x.sendStarted && (x.clientSeemsGone.Load() || socket.Broken(x.clientConn))
 }

@@ -17,6 +17,13 @@ func uploadOf(line string, size int, headers ...string) (request, body string) {
 	return requestText(line, append(headers, lengthOf(size))...) + body, body
 }
 
+// setFreeSpace gives the gateway a spool on a volume with this many bytes free.
+func (g *bufferingGateway) setFreeSpace(free int64) {
+	s := spool.New(g.t.TempDir(), 100)
+	s.FreeSpace = func(string) (int64, error) { return free - s.Usage().Disk, nil }
+	g.proxy.SetSpool(s)
+}
+
 func (g *bufferingGateway) wantAccepted(what, line string, size int, headers ...string) {
 	g.t.Helper()
 	request, body := uploadOf(line, size, headers...)
@@ -40,9 +47,7 @@ func (g *bufferingGateway) wantRefused(what string, r response, reason string) {
 func TestBufferBody_UnauthenticatedUploadsLeaveDiskSpaceForProjects(t *testing.T) {
 	t.Parallel()
 	g := startBufferingGateway(t, echo)
-	s := spool.New(t.TempDir(), 100)
-	s.FreeSpace = func(string) (int64, error) { return 16*mib - s.Usage().Disk, nil } // so one owner gets 6 MiB
-	g.proxy.SetSpool(s)
+	g.setFreeSpace(16 * mib) // so one owner gets 6 MiB
 
 	stalled := g.connect()
 	stalled.write(requestText("PUT /", chunkedFraming) + chunk(strings.Repeat("x", 7*mib)))
@@ -61,9 +66,57 @@ func TestBufferBody_UnauthenticatedUploadsLeaveDiskSpaceForProjects(t *testing.T
 	g.wantAccepted("a body that fits in memory", "PUT /", mib)
 	g.wantAccepted("a streamed body", "PUT /videos", 10*mib)
 
-	stalled.write(chunk(strings.Repeat("x", page)))
-	g.wantRefused("a chunked body that outgrew its share", stalled.read(http.MethodPut), eventcode.NoDiskSpace)
+	g.wantRefused("a chunked body", g.do(requestText("PUT /", chunkedFraming)+chunk(strings.Repeat("x", 2*mib))), eventcode.NoDiskSpace)
+	if got := g.proxy.Warnings(); len(got) > 0 {
+		t.Errorf("got the warnings %q, want none for uploads that can be retried", got)
+	}
+
+	_ = stalled.Close()
+	g.awaitSpool(spool.Usage{})
 	g.wantAccepted("a body that fits in the freed space", "PUT /", 7*mib)
+}
+
+func TestBufferBody_BodyThatCanNeverFitIsTooLarge(t *testing.T) {
+	t.Parallel()
+	for name, request := range map[string]string{
+		"with a length": requestText("PUT /", lengthOf(8*mib)) + halfBody,
+		"chunked":       requestText("PUT /", chunkedFraming) + chunk(strings.Repeat("x", 8*mib)),
+	} {
+		g := startBufferingGateway(t, echo)
+		g.setFreeSpace(16 * mib)
+
+		r := g.do(request)
+		if r.StatusCode != http.StatusRequestEntityTooLarge || r.problem().Code != "payload_too_large" || r.Header.Get("Retry-After") != "" {
+			t.Errorf("%s: got %d %v %.200s, want 413 payload_too_large without Retry-After", name, r.StatusCode, r.Header, r.body)
+		}
+		if e := g.lastEvent(); !strings.Contains(e.Reason, "TMPDIR") {
+			t.Errorf("%s: got the event %s, want a reason that names TMPDIR", name, e.Line)
+		}
+		if got := strings.Join(g.proxy.Warnings(), "; "); !strings.Contains(got, "TMPDIR") || !strings.Contains(got, "7 MiB") {
+			t.Errorf("%s: got the warnings %q, want one that names TMPDIR and the limit of 7 MiB", name, got)
+		}
+	}
+}
+
+func TestBufferBody_HungUpstreamLeavesSpaceForAHealthyOne(t *testing.T) {
+	t.Parallel()
+	begun := make(chan struct{})
+	hung := startUpstream(t, func(http.ResponseWriter, *http.Request) {
+		close(begun)
+		<-t.Context().Done()
+	})
+	g := startBufferingGateway(t, echo)
+	g.setPolicy("routes: {/: {auth: required}, /hung: {auth: required, upstream: %q}}", hung)
+	g.setFreeSpace(88 * mib)             // so the hung body takes nearly all of the project's share
+	key := bearerOf(t, auth.ServiceRole) // the same project throughout
+
+	request, _ := uploadOf("PUT /hung", hugeBody, key)
+	g.connect().write(request)
+	receive(t, begun, "the request to the hung upstream")
+
+	g.wantRefused("another upload to the hung upstream", g.do(requestText("PUT /hung", key, lengthOf(4*mib))+halfBody), eventcode.NoDiskSpace)
+	g.wantAccepted("an upload to the healthy upstream", "PUT /", 4*mib, key)
+	g.proxy.Cancel()
 }
 
 func TestBufferBody_UnusableDirectoryRefusesOnlyLargeBodies(t *testing.T) {

@@ -1,6 +1,7 @@
 package proxy_test
 
 import (
+	"bufio"
 	"context"
 	"crypto/rand"
 	"fmt"
@@ -177,7 +178,7 @@ func TestBufferBody_RefusesBeforeReadingTheBody(t *testing.T) {
 		"401":                           requestText("PUT /report", lengthOf(halfUpload)),
 		"lock_required":                 requestText("PUT /report", lengthOf(halfUpload), bearerOf(t, auth.ServiceRole)),
 		"15KB, the limit for this path": requestText("PUT /small", lengthOf(hugeBody)),
-		"too little disk space":         requestText("PUT /", lengthOf(1<<60)),
+		"TMPDIR":                        requestText("PUT /", lengthOf(1<<60)),
 	} {
 		if r := g.do(request + "x"); !strings.Contains(r.Status+r.body, want) {
 			t.Errorf("%q got %d %s, want %q", request, r.StatusCode, r.body, want)
@@ -319,6 +320,41 @@ func TestBufferBody_DisconnectWaitsForUnacknowledgedData(t *testing.T) {
 
 	if got := receive(t, received, "the end of the body"); got != size {
 		t.Errorf("after the client disconnected, the API got %d bytes, want all %d", got, size)
+	}
+}
+
+func TestBufferBody_DisconnectWhileTheAPIReadsIsAuditedAndBilled(t *testing.T) {
+	t.Parallel()
+	const left = "forward 499 client_left: "
+	for name, c := range map[string]struct{ protocol, route, want string }{
+		"free route":       {protocol: "HTTP/1.1", route: "auth: required", want: left + "0"},
+		"HTTP/1.0":         {protocol: "HTTP/1.0", route: "auth: required", want: left + "0"},
+		"fixed cost":       {protocol: "HTTP/1.1", route: "cost: 5", want: left + "5"},
+		"cost in the body": {protocol: "HTTP/1.1", route: "cost: 5, cost_field: tokens", want: left + "0, stream 499 by client: 7"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startPricedGateway(t)
+			g.setPolicy("routes: {/: {%s}}", c.route)
+
+			upload := &call{g: g, id: uuid.NewString(), customer: g.connect()}
+			request, _ := uploadOf("PUT /", hugeBody, g.key, "X-Volcano-Request-Id: "+upload.id)
+			upload.customer.write(strings.Replace(request, "HTTP/1.1", c.protocol, 1))
+			api := receive(t, g.accepted, "the request")
+			_ = upload.customer.Close()
+			time.Sleep(3 * proxy.LongWait) // long enough for the supervisor to notice
+
+			received, err := http.ReadRequest(bufio.NewReader(api))
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, _ = io.Copy(io.Discard, received.Body)
+			fmt.Fprint(api, chunkedHead)
+			testkit.Eventually(t, "the request has an event", func() bool { return len(g.audit.Recent()) > 0 })
+			fmt.Fprint(api, chunk(`{"tokens":7}`)+lastChunk)
+
+			upload.wantEvents(name, c.want)
+		})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"math"
+	"slices"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -39,6 +40,8 @@ func (r *Record) NotAccepted(refusal *auth.Refusal) *Problem {
 	}
 }
 
+var bufferReasons = []string{eventcode.NoDiskSpace, eventcode.TooManyFiles, eventcode.NoTempFile, eventcode.TooLargeToBuffer}
+
 // SetProblem records the error sent to the client. For credential errors, upstream failures, refused bodies and invalid
 // lock or API requests, the error text also becomes the audit reason.
 func (r *Record) SetProblem(p *Problem) {
@@ -55,7 +58,7 @@ func (r *Record) SetProblem(p *Problem) {
 	isLockRequest := r.Audit != nil && r.Operation != audit.Registry // exclude registry errors, whose text quotes client input
 	hasFixedText := isLockRequest || r.Operation == telemetry.Forward
 	isAboutForm := p.Limit == limitdef.MaxBody || (p.Code == protocol.CodeInvalidRequest && hasFixedText)
-	isAboutBuffer := p.Text == eventcode.NoDiskSpace || p.Text == eventcode.TooManyFiles || p.Text == eventcode.NoTempFile
+	isAboutBuffer := slices.Contains(bufferReasons, p.Text)
 	isAboutUpstream := p.Code == protocol.CodeUpstream || p.Code == protocol.CodeUpstreamTimeout // the text says whether the API got the request
 	if isAboutCredential || isAboutForm || isAboutBuffer || isAboutUpstream {
 		r.Reason = p.Text
