@@ -136,7 +136,7 @@ func TestPaths_GuardsWithPatternsCoverOnlyTheirPaths(t *testing.T) {
 
 		for path, want := range map[string]int{
 			"/shops/1/admin/a": 401, "/shops/1/%61dmin/a": 400, "/shops/1//admin": 400, "/shops/1/cart": 200, "/shops/a%20b": 200,
-			"/downloads/a": 401, "/%64ownloads/a": 400, "/items/1": 401, "/items/1/reviews": 200, "/other//a": 200,
+			"/downloads/a": 401, "/%64ownloads/a": 400, "/items/1": 401, "/items/1/reviews": 200, "/other/a;b": 200,
 		} {
 			s.want(want, "GET "+path, "")
 		}
@@ -149,11 +149,12 @@ func TestPaths_GuardAfterAParameterLeavesOtherOddPathsAlone(t *testing.T) {
 		app.Use("/:tenant/admin", s.Guard())
 		app.Use("/v:version<int>", s.Guard())
 		app.Use("/shops/:shop<regex([^/]+)>/staff", s.Guard())
+		app.Get("/packages/:name", sendOK)
 		app.Use(sendOK)
 		s.url = serveApp(t, app)
 
 		for path, want := range map[string]int{
-			"/packages/a%2Fb": 200, "/files/a;b": 200, "/links/https://example.test/a": 200, "/tags/c%23": 200,
+			"/packages/a%2Fb": 200, "/files/a;b": 200, "/packages/https%3A%2F%2Fexample.test": 200, "/tags/c%23": 200,
 			"/a/admin": 401, "/a//admin": 400, "/a%2FADMIN": 400, "/a/b/../%61dmin": 400, "/a%5Cadmin": 400,
 			"/v1/a": 401, "//v1/a": 400, "/a/../v1": 400, "/a/../shops/1/staff": 400,
 		} {
@@ -210,7 +211,7 @@ func TestGuard_ReportsGapsThatNothingCloses(t *testing.T) {
 	s, app := newSite(t, "{}"), newApp(fiber.Config{})
 	app.Use("/v1", s.Handler())
 	app.Use("/members", s.Guard())
-	app.Static("/", membersDir(t))
+	app.Get("/*", passOn)
 	mountShop(s, app)
 	app.Group("/api", s.Guard()).Get("/*", sendOK)
 	s.url = serveApp(t, app)

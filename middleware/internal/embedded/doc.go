@@ -5,5 +5,6 @@
 // ones can still refuse it, so it isn't billed until the handlers return.
 //
 // An app can change a request's path, and Fiber can skip middleware. The code in paths.go and gaps.go keeps a
-// request from bypassing a checkpoint in either case.
+// request from bypassing a checkpoint in either case. spelling.go refuses the paths that could bypass a guard that the
+// app has wrapped, and hazards.go refuses to work in an app that would leak data anyway.
 package embedded

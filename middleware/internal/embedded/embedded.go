@@ -12,9 +12,11 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 	"github.com/project-locks/gateway/internal/transport/spool"
 	"github.com/project-locks/gateway/internal/wait"
+	"github.com/project-locks/gateway/middleware/internal/apicall"
 	"github.com/project-locks/gateway/middleware/internal/lockapi"
 	"github.com/project-locks/gateway/middleware/internal/request"
 	"github.com/project-locks/gateway/middleware/internal/server"
@@ -42,7 +44,8 @@ type hostState struct {
 	streams   hostStreams
 	spool     *spool.Spool
 
-	inspected      oncePerApp    // see warnAboutGaps
+	hasGuard       atomic.Bool // true once a guard has been created, wherever the host puts it
+	apps           appWatchers
 	rewriteWarning wait.LastTime // throttles warnAboutRewrite
 }
 
@@ -50,13 +53,18 @@ type hostState struct {
 func New(observer server.Observer, locks lockapi.Locks, settings configs.Settings) Handlers {
 	shared := &hostState{settings: settings, spool: spool.New(os.TempDir(), spool.MaxFiles(clientconn.UpstreamLimit(false)))}
 	shared.streams.open = map[*hostStream]struct{}{}
-	return Handlers{Observer: observer, Locks: locks, shared: shared}
+
+	e := Handlers{Observer: observer, Locks: locks, shared: shared}
+	shared.apps.newOnChange = func(app *fiber.App) func(*layout) {
+		return func(l *layout) { e.warnAboutSetup(app, l) }
+	}
+	return e
 }
 
 func (e Handlers) log() *slog.Logger { return cmp.Or(e.Observer.Logger, slog.Default()) }
 
 // Handler serves the lock endpoints under its mount path and passes other requests to the next handler. At the root, it
-// also keeps requests from getting around the guards that follow; see gaps.go.
+// also keeps requests from getting around the guards that follow; see gaps.go and spelling.go.
 func (e Handlers) Handler() fiber.Handler { return e.newEndpoints().handle }
 
 // endpoints serves the gateway's own endpoints in the host.
@@ -65,7 +73,8 @@ type endpoints struct {
 
 	router    fasthttp.RequestHandler
 	proxies   hostProxies
-	wrapped   oncePerApp
+	check     *checkpoint // only refuses requests, as a guard would
+	wrapped   appWatchers // the apps that have this handler at their root
 	warnGuard sync.Once
 }
 
@@ -73,18 +82,28 @@ func (e Handlers) newEndpoints() *endpoints {
 	router := fiber.New(fiber.Config{CaseSensitive: true, StrictRouting: true, ErrorHandler: request.WriteError})
 	e.Locks.AddRoutes(router)
 	router.Handler() // builds the routing tree
-	return &endpoints{Handlers: e, router: e.Observer.RecoverPanic(server.AllowAnyMethod(router))}
+
+	check := &checkpoint{Handlers: e, guard: &policy.Route{Auth: configs.ProxyAuthRequired}}
+	own := &endpoints{Handlers: e, router: e.Observer.RecoverPanic(server.AllowAnyMethod(router)), check: check}
+	own.wrapped.newOnChange = func(app *fiber.App) func(*layout) {
+		return (&wrapper{app: app, after: kindHandler, check: check}).wrapNew
+	}
+	return own
 }
 
 func (e *endpoints) handle(host *fiber.Ctx) error {
-	if app := host.App(); isRoot(host.Route()) {
-		e.wrapped.do(app, func() { wrapAfter(app, kindHandler, requireGuards) })
+	var l *layout // nil below the root
+	if isRoot(host.Route()) {
+		l = e.wrapped.layoutOf(host.App())
 	}
 
 	if path := belowMount(host); e.Observer.IsOwn(path) {
 		return e.serve(host, path)
 	}
-	return host.Next()
+	if l != nil && e.shared.hasGuard.Load() && l.isAmbiguous(host) {
+		return e.check.reject(host, apicall.ErrAmbiguousPath)
+	}
+	return reportAfter(host, false, (*fiber.Ctx).Next)
 }
 
 // serve responds to a request for one of the endpoints. path is its path below the mount point.
@@ -111,7 +130,11 @@ func (e *endpoints) serve(host *fiber.Ctx, path []byte) error {
 	}
 	r.FramingErr = cmp.Or(r.FramingErr, inspectChunked(host.Request()))
 	shareBody(host, c) // must follow e.begin, which checks the framing headers that this call changes
-	e.router(c)
+	if hazard := e.shared.apps.layoutOf(host.App()).hazardForEndpoints(host); hazard != nil {
+		request.WriteProblem(c, hazard.report(e.log()))
+	} else {
+		e.router(c)
+	}
 
 	r.ReadHostResponseID(&host.Response().Header)
 	e.Observer.End(c, r, time.Now())
@@ -129,15 +152,4 @@ func (e Handlers) begin(host *fiber.Ctx, c *fasthttp.RequestCtx, proxies *hostPr
 		r.ExternalIDs.IsFromProxy = true
 	}
 	return r
-}
-
-// oncePerApp is like a sync.Once for each app that a handler has been added to.
-type oncePerApp struct{ apps sync.Map }
-
-func (o *oncePerApp) do(app *fiber.App, f func()) {
-	once, ok := o.apps.Load(app)
-	if !ok {
-		once, _ = o.apps.LoadOrStore(app, new(sync.Once))
-	}
-	once.(*sync.Once).Do(f) //nolint:errcheck // the map has nothing else
 }

@@ -159,33 +159,32 @@ func (g *prefixGuard) explainSkip(host *fiber.Ctx) error {
 	return errSkippedGuard
 }
 
-// warnAboutGaps logs the gaps in an app that has neither Protect nor Handler at its root, where nothing can close them.
-// It inspects each app once.
-func (e Handlers) warnAboutGaps(app *fiber.App) {
-	e.shared.inspected.do(app, func() {
-		stackMu.Lock()
-		defer stackMu.Unlock()
+// warnAboutSetup logs the faults in an app that may not lead to a refusal. The caller must hold stackMu.
+func (e Handlers) warnAboutSetup(app *fiber.App, l *layout) {
+	if l.unsafeCookies != nil && !e.shared.hasGuard.Load() {
+		e.log().Warn(l.unsafeCookies.text)
+	}
 
-		isMiddleware := middlewareTest(app)
-		isReported := map[string]bool{}
-		for _, routes := range app.Stack() {
-			protect, _ := lastAtRoot(routes, kindProtect)
-			handler, _ := lastAtRoot(routes, kindHandler)
-			if protect >= 0 || handler >= 0 {
+	// Without Protect or Handler at the root, nothing can close the gaps.
+	isMiddleware := middlewareTest(app)
+	isReported := map[string]bool{}
+	for _, routes := range app.Stack() {
+		protect, _ := lastAtRoot(routes, kindProtect)
+		handler, _ := lastAtRoot(routes, kindHandler)
+		if protect >= 0 || handler >= 0 {
+			continue
+		}
+
+		for i, route := range routes {
+			if isReported[route.Path] || len(prefixGuardsIn(app, route, isMiddleware(route))) == 0 {
 				continue
 			}
-
-			for i, route := range routes {
-				if isReported[route.Path] || len(prefixGuardsIn(app, route, isMiddleware(route))) == 0 {
-					continue
-				}
-				if gap := gapAround(route, routes[i+1:], isMiddleware); gap != "" {
-					isReported[route.Path] = true
-					e.log().Warn(gap, "guard", route.Path)
-				}
+			if gap := gapAround(route, routes[i+1:], isMiddleware); gap != "" {
+				isReported[route.Path] = true
+				e.log().Warn(gap, "guard", route.Path)
 			}
 		}
-	})
+	}
 }
 
 // gapAround describes how requests can get around a guarded route, or returns "".
@@ -196,7 +195,7 @@ func gapAround(guarded *fiber.Route, later []*fiber.Route, isMiddleware func(*fi
 
 	lead := leadOf(guarded.Path)
 	for _, route := range later {
-		isWide := isMiddleware(route) || strings.ContainsAny(route.Path, "*+")
+		isWide := isMiddleware(route) || strings.ContainsAny(route.Path, wildcards)
 		if above := leadOf(route.Path); isWide && above != lead && isBelow(lead, above) {
 			return "requests can get around a guard by spelling their path differently, as in //PATH, and reach the handler on " +
 				route.Path + "; call Protect, or add Handler at the root before your routes"

@@ -27,6 +27,7 @@ func (e Handlers) GuardFor(needs *policy.Requirement, admitted func(*fiber.Ctx, 
 	if needs != nil {
 		guard = &policy.Route{Auth: policy.AuthRequirement, Requirement: needs}
 	}
+	e.shared.hasGuard.Store(true)
 	return (&checkpoint{Handlers: e, guard: guard, admitted: admitted}).handleAsGuard
 }
 
@@ -48,9 +49,14 @@ func (p *checkpoint) handleAsGuard(host *fiber.Ctx) error {
 		return &guardIdentityError{p}
 	}
 
-	p.warnAboutGaps(host.App())
-	return p.pass(host, (*fiber.Ctx).Next)
+	if hazard := p.shared.apps.layoutOf(host.App()).hazardForGuard(host); hazard != nil {
+		return p.reject(host, hazard.report(p.log()))
+	}
+	return reportAfter(host, false, p.passOn)
 }
+
+// passOn calls the host's next handler if the request may proceed.
+func (p *checkpoint) passOn(host *fiber.Ctx) error { return p.pass(host, (*fiber.Ctx).Next) }
 
 // pass calls next if the request may proceed.
 func (p *checkpoint) pass(host *fiber.Ctx, next fiber.Handler) error {
@@ -92,6 +98,9 @@ func (p *checkpoint) reject(host *fiber.Ctx, problem error) error {
 		return err
 	}
 	defer g.end()
+
+	g.routes = p.routes() // for the route's error format and CORS headers
+	g.rules = admission.RouteRules{Guard: p.guard, IsGuardOnly: p.guard != nil}
 	return g.refuse(host, problem)
 }
 
@@ -136,14 +145,15 @@ type guardedRequest struct {
 
 	refusedWith int // the status to audit for a refusal that the host rendered; otherwise 0
 
-	isCounted  bool      // true while Handlers.Close has to wait for the request
-	isUnbilled bool      // true while the usage meter knows that the request's bill is pending
-	isTimedOut bool      // true if fasthttp abandoned the request
-	isRunning  bool      // true while the handlers after the first checkpoint are running
-	isAnswered bool      // true if they returned without an error, so the response is theirs
-	isAborted  bool      // true if the gateway refused the body while they were reading it
-	called     time.Time // when the next handler was called; zero if the first checkpoint ended the request
-	returned   time.Time // when the next handler returned
+	isCounted   bool      // true while Handlers.Close has to wait for the request
+	isUnbilled  bool      // true while the usage meter knows that the request's bill is pending
+	isTimedOut  bool      // true if fasthttp abandoned the request
+	isRunning   bool      // true while the handlers after the first checkpoint are running
+	isPanicking bool      // true if they haven't returned, which after run means that one panicked
+	isAnswered  bool      // true if they returned without an error, so the response is theirs
+	isAborted   bool      // true if the gateway refused the body while they were reading it
+	called      time.Time // when the next handler was called; zero if the first checkpoint ended the request
+	returned    time.Time // when the next handler returned
 }
 
 // run calls the handlers after the first checkpoint and records the status that the host is expected to send.
@@ -156,7 +166,9 @@ func (g *guardedRequest) run(host *fiber.Ctx, next fiber.Handler) error {
 		g.isUnbilled = true
 	}
 	g.called = time.Now()
+	g.isPanicking = true
 	err := next(host)
+	g.isPanicking = false
 
 	if problem := g.body.refusal(); problem != nil && g.record.Code == "" {
 		g.isAborted = true
@@ -197,11 +209,15 @@ func (g *guardedRequest) refuse(host *fiber.Ctx, err error) error {
 // error handler and earlier middleware can still change the status, so the audit has to wait. It runs in the Close
 // method of a user value, which fasthttp calls after sending the response.
 //
-// The audit runs immediately for a stream, which may never end. It also does if nothing will close the user values: after
-// a timeout, or if no fasthttp server delivered the request.
+// The audit runs immediately for a stream, which may never end. Nothing will close the user values after a timeout, or if
+// no fasthttp server delivered the request; see reportWithoutServer.
 func (g *guardedRequest) end() {
 	g.isRunning = false
 	g.returned = time.Now()
+	if g.isPanicking { // earlier middleware may recover and respond
+		g.finishHeaders(&g.host.Response, fiber.StatusInternalServerError)
+		g.finishForBrowsers(&g.host.Response, fiber.StatusInternalServerError)
+	}
 
 	// Only now is it certain that no later checkpoint refuses the request.
 	wasHandled := !g.called.IsZero() && (g.record.Code == "" || g.isAborted)
@@ -228,7 +244,7 @@ func (g *guardedRequest) end() {
 		g.charge()
 	}
 	if !willBeClosed {
-		g.report()
+		g.reportWithoutServer()
 		return
 	}
 	g.closeAfterResponse(afterResponse{g})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/project-locks/gateway/middleware/internal/apicall"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
@@ -18,7 +19,8 @@ var errMounted = errors.New("gateway: an app that is mounted can't use Protect, 
 // upstream. For each request that passes, it calls the admitted callback and then the next handler. The Record is valid
 // only during the callback.
 //
-// Protect panics if app already has a route, which would stay open, or if app is ever mounted.
+// Protect panics if app already has a route, which would stay open, if it has middleware that would leak data, or
+// if it's ever mounted.
 func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Record)) {
 	if app.MountPath() != "" {
 		panic(errMounted)
@@ -30,13 +32,20 @@ func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Rec
 			"and give public paths 'auth: off' in the policy", route.Path))
 	}
 
+	if err := checkBeforeProtect(app, e.routes().table); err != nil {
+		panic(err)
+	}
+
 	p := &protector{check: &checkpoint{Handlers: e, admitted: admitted}, own: e.newEndpoints()}
 
 	// One middleware isn't enough. Later ones can change the path or method, and if an earlier one changes the path,
 	// Fiber may skip this one. So each later handler gets its own check, once all of them are known.
-	p.wrapLater = sync.OnceFunc(func() { wrapAfter(app, kindProtect, p.checkBefore) })
+	later := &wrapper{app: app, after: kindProtect, check: p.check, outer: p.checkBefore}
+	p.watcher = &appWatcher{app: app, onChange: later.wrapNew}
 	app.Hooks().OnListen(func(fiber.ListenData) error {
-		p.wrapLater()
+		if cookies := p.watcher.layout().unsafeCookies; cookies != nil {
+			return cookies.asError() // Fiber panics with it
+		}
 		return nil
 	})
 
@@ -46,22 +55,28 @@ func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Rec
 
 // protector is the middleware that Protect adds.
 type protector struct {
-	check     *checkpoint
-	own       *endpoints
-	wrapLater func() // also called for each request, because app.Test and the net/http adaptor don't run OnListen hooks
+	check   *checkpoint
+	own     *endpoints
+	watcher *appWatcher // wraps the later handlers; also asked for each request, because app.Test and the net/http adaptor don't run OnListen hooks
 }
 
 func (p *protector) handle(host *fiber.Ctx) error {
-	p.wrapLater()
+	l := p.watcher.layout()
 	if path := belowMount(host); p.own.Observer.IsOwn(path) {
 		return p.own.serve(host, path)
 	}
-	return p.check.pass(host, (*fiber.Ctx).Next)
+
+	if hazard := p.hazardForProtect(l, host); hazard != nil {
+		return p.check.reject(host, hazard.report(p.check.log()))
+	}
+	if p.check.shared.hasGuard.Load() && l.isAmbiguous(host) {
+		return p.check.reject(host, apicall.ErrAmbiguousPath)
+	}
+	return reportAfter(host, true, p.check.passOn)
 }
 
 // checkBefore returns a handler that checks the request again before it calls next.
-func (p *protector) checkBefore(next fiber.Handler, guards []*prefixGuard) fiber.Handler {
-	next = requireGuards(next, guards)
+func (p *protector) checkBefore(next fiber.Handler) fiber.Handler {
 	return func(host *fiber.Ctx) error { return p.check.pass(host, next) }
 }
 
@@ -76,7 +91,7 @@ func (p *protector) watchEarlier(app *fiber.App) {
 			route.Handlers = slices.Clone(route.Handlers) // the routes of different methods share them
 			for i, handler := range route.Handlers {
 				if kindOf(handler) == kindOther {
-					route.Handlers[i] = p.warnIfAnswered(handler)
+					route.Handlers[i] = replace(handler, p.warnIfAnswered(handler))
 				}
 			}
 		}
@@ -87,9 +102,9 @@ func (p *protector) watchEarlier(app *fiber.App) {
 func (p *protector) warnIfAnswered(next fiber.Handler) fiber.Handler {
 	var warn sync.Once
 	return func(host *fiber.Ctx) error {
-		p.wrapLater()
+		p.watcher.layout() // next may make Fiber skip Protect, so the later handlers must be wrapped first
 		host.Locals(unansweredKey{}, true)
-		err := next(host)
+		err := reportAfter(host, true, next)
 
 		isSuccess := err == nil && host.Response().StatusCode() < fiber.StatusMultipleChoices
 		wasBypassed := host.Locals(unansweredKey{}) != nil && host.Locals(guardKey{p.check.Locks.Admission}) == nil

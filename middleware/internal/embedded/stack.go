@@ -24,15 +24,16 @@ const (
 	kindGuard
 )
 
-// kindOf recognizes a handler by its code, which is the same for all values of one method.
+// codeOf returns the address of a handler's code, which is the same for all values of one method.
+func codeOf(handler fiber.Handler) uintptr { return reflect.ValueOf(handler).Pointer() }
+
 func kindOf(handler fiber.Handler) handlerKind {
-	code := func(h fiber.Handler) uintptr { return reflect.ValueOf(h).Pointer() }
-	switch code(handler) {
-	case code(new(endpoints).handle):
+	switch codeOf(handler) {
+	case codeOf(new(endpoints).handle):
 		return kindHandler
-	case code(new(protector).handle):
+	case codeOf(new(protector).handle):
 		return kindProtect
-	case code(new(checkpoint).handleAsGuard):
+	case codeOf(new(checkpoint).handleAsGuard):
 		return kindGuard
 	}
 	return kindOther
@@ -116,40 +117,85 @@ func lastAtRoot(routes []*fiber.Route, kind handlerKind) (route, handler int) {
 	return -1, 0
 }
 
-// wrapAfter replaces each of the host's handlers that follows the gateway's handler of the given kind. It passes wrap
-// the guards of earlier routes. Requests may be in flight, as long as none has passed the gateway's handler.
-func wrapAfter(app *fiber.App, kind handlerKind, wrap func(fiber.Handler, []*prefixGuard) fiber.Handler) {
-	stackMu.Lock()
-	defer stackMu.Unlock()
+// replacement is a handler that the gateway has put in the place of one of the host's.
+type replacement struct{ original, wrapped fiber.Handler }
 
-	isMiddleware := middlewareTest(app)
-	isWrapped := map[*fiber.Handler]bool{} // a route or its handlers can belong to several methods
-	wrapAll := func(handlers []fiber.Handler, guards []*prefixGuard) {
-		for i := range handlers {
-			if !isWrapped[&handlers[i]] && kindOf(handlers[i]) == kindOther {
-				isWrapped[&handlers[i]] = true
-				handlers[i] = wrap(handlers[i], slices.Clip(guards))
-			}
-		}
+func replace(original, wrapped fiber.Handler) fiber.Handler {
+	return (&replacement{original: original, wrapped: wrapped}).handle
+}
+
+// handle calls the wrapped handler. Without a request, it only identifies itself; see originalOf.
+func (r *replacement) handle(host *fiber.Ctx) error {
+	if host == nil {
+		return &replacementIdentityError{r}
 	}
+	return r.wrapped(host)
+}
 
-	for _, routes := range app.Stack() {
-		ownRoute, own := lastAtRoot(routes, kind)
+// replacementIdentityError is to a replacement what guardIdentityError is to a guard.
+type replacementIdentityError struct{ *replacement }
+
+func (*replacementIdentityError) Error() string { return "a handler was called without a request" }
+
+// originalOf returns a handler as the host added it.
+func originalOf(handler fiber.Handler) fiber.Handler {
+	for codeOf(handler) == codeOf(new(replacement).handle) {
+		identity, _ := errors.AsType[*replacementIdentityError](handler(nil))
+		handler = identity.original
+	}
+	return handler
+}
+
+// wrapper replaces each of the host's handlers that follows the gateway's handler of one kind.
+type wrapper struct {
+	app   *fiber.App
+	after handlerKind
+	check *checkpoint                       // refuses the requests that would get around a guard
+	outer func(fiber.Handler) fiber.Handler // adds a check in front of the others; may be nil
+
+	done map[*fiber.Route]int // how many of each route's handlers have been dealt with
+}
+
+// wrapNew wraps the handlers that the host has added since the last call. The caller must hold stackMu. Requests may be
+// in flight, as long as none has passed the gateway's handler.
+func (w *wrapper) wrapNew(l *layout) {
+	if w.done == nil {
+		w.done = map[*fiber.Route]int{}
+	}
+	isWrapped := map[*fiber.Handler]bool{} // the routes of different methods can share their handlers
+
+	for i, stack := range w.app.Stack() {
+		ownRoute, own := lastAtRoot(stack, w.after)
 		if ownRoute < 0 {
 			continue
 		}
 
 		var guards []*prefixGuard
-		for i, route := range routes {
-			found := prefixGuardsIn(app, route, isMiddleware(route))
-			switch {
-			case i == ownRoute: // requests are reading this slice, so change only its later elements
-				wrapAll(route.Handlers[own+1:], guards)
-			case i > ownRoute && len(route.Handlers) > 0 && !isWrapped[&route.Handlers[len(route.Handlers)-1]]:
+		for j, r := range l.byMethod[w.app.Config().RequestMethods[i]] {
+			route, first := r.route, w.done[r.route]
+			if j == ownRoute { // requests are reading this slice, so change only its later elements
+				first = max(first, own+1)
+			} else if j > ownRoute && first < len(route.Handlers) {
 				route.Handlers = slices.Clone(route.Handlers) // the host may use the same slice elsewhere
-				wrapAll(route.Handlers, guards)
 			}
-			guards = append(guards, found...)
+
+			for k := first; j >= ownRoute && k < len(route.Handlers); k++ {
+				if handler := &route.Handlers[k]; !isWrapped[handler] && kindOf(*handler) == kindOther {
+					isWrapped[handler] = true
+					*handler = w.wrap(*handler, r, slices.Clip(guards))
+				}
+			}
+			w.done[route] = len(route.Handlers)
+			guards = append(guards, prefixGuardsIn(w.app, route, r.pattern.isPrefix)...)
 		}
 	}
+}
+
+// wrap returns the replacement for a handler of r. guards are those of earlier routes.
+func (w *wrapper) wrap(handler fiber.Handler, r *hostRoute, guards []*prefixGuard) fiber.Handler {
+	wrapped := requireGuards(w.check.checkReading(handler, r), guards)
+	if w.outer != nil {
+		wrapped = w.outer(wrapped)
+	}
+	return replace(handler, wrapped)
 }

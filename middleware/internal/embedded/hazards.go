@@ -1,0 +1,233 @@
+package embedded
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/policy/routing"
+	"github.com/project-locks/gateway/internal/protocol"
+	"github.com/project-locks/gateway/middleware/internal/request"
+)
+
+// Some ways to set up an app leak data, and the gateway can't prevent the leak. So it refuses to work in such an app,
+// and the developer finds out with the first request.
+
+var errUnsafeApp = &request.Problem{
+	Status: fiber.StatusInternalServerError, Code: protocol.CodeInternal,
+	Text: "The request wasn't handled, because the app's middleware is set up unsafely; see the app's log.",
+}
+
+// hazard is a fault in the host's setup.
+type hazard struct {
+	text   string // what is wrong and how to fix it
+	logged sync.Once
+}
+
+// report logs the hazard once, and returns the problem for the client.
+func (h *hazard) report(log *slog.Logger) *request.Problem {
+	h.logged.Do(func() { log.Error("requests get a 500 because " + h.text) })
+	return errUnsafeApp
+}
+
+func (h *hazard) asError() error { return errors.New("gateway: " + h.text) }
+
+const unsafeCookiesText = "Fiber's encryptcookie middleware sends JSON cookies in plain text and panics on a repeated cookie " +
+	"with the fasthttp that the gateway requires; remove it, and call its EncryptCookie and DecryptCookie in your handlers"
+
+// responseStore is Fiber's cache or idempotency middleware. It replays responses without calling later handlers.
+type responseStore struct {
+	hazard *hazard // applies to the checks that follow it
+	kind   builtin
+	in     *hostRoute
+	index  int // position in the route's handlers
+}
+
+func newResponseStore(kind builtin, in *hostRoute, index int) *responseStore {
+	text := fmt.Sprintf("Fiber's %s middleware on %s runs before an access check, so it would give one caller's response to others; "+
+		"add it after Protect, Handler and any guard, with the caller in its key, or only on public paths", kind, in.route.Path)
+	return &responseStore{hazard: &hazard{text: text}, kind: kind, in: in, index: index}
+}
+
+// findHazards inspects the routes of one method.
+func (l *layout) findHazards(routes []*hostRoute) {
+	var stores []*responseStore
+	var checksPaths bool // true after Protect or a root Handler
+
+	for _, r := range routes {
+		for i, handler := range r.route.Handlers {
+			if kind := kindOf(handler); isRoot(r.route) && (kind == kindProtect || kind == kindHandler) {
+				checksPaths = true
+			}
+
+			switch kind := builtinOf(handler); {
+			case kind == builtinEncryptCookie:
+				l.unsafeCookies = &hazard{text: unsafeCookiesText}
+			case kind.storesResponses():
+				stores = append(stores, newResponseStore(kind, r, i))
+			case kind.servesFiles() && !checksPaths:
+				l.markOpenFiles(r, kind)
+			}
+		}
+
+		if r.stores = slices.Clip(stores); len(stores) > 0 {
+			l.atRisk[r.route] = r
+		}
+	}
+}
+
+// markOpenFiles marks the earlier routes whose paths a file server also serves under other spellings.
+func (l *layout) markOpenFiles(files *hostRoute, kind builtin) {
+	for _, r := range files.earlier {
+		if r.runsForAllOf(files) || !isBelow(leadOf(r.route.Path), leadOf(files.route.Path)) {
+			continue
+		}
+
+		r.openFiles = &hazard{text: fmt.Sprintf("a path like //PATH gets around the guard on %s and reaches Fiber's %s on %s; "+
+			"add Handler at the root before your routes, with app.Use(g.Handler())", r.route.Path, kind, files.route.Path)}
+		l.atRisk[r.route] = r
+	}
+}
+
+// runsForAllOf reports whether Fiber runs r for every request that reaches a later route.
+func (r *hostRoute) runsForAllOf(later *hostRoute) bool {
+	if isRoot(r.route) {
+		return r.pattern.isWide()
+	}
+	return r.pattern.isPrefix && r.pattern.isLiteral && r.pattern.matches(later.route.Path)
+}
+
+// hazardForGuard returns what makes it unsafe for the running guard to admit the request, or nil.
+func (l *layout) hazardForGuard(host *fiber.Ctx) *hazard {
+	if l.unsafeCookies != nil {
+		return l.unsafeCookies
+	}
+
+	r := l.atRisk[host.Route()]
+	if r == nil {
+		return nil
+	}
+	if r.openFiles != nil && (r.pattern.isWide() || handlerIndex(host) == len(r.route.Handlers)-1) {
+		return r.openFiles
+	}
+	if store := l.storeBefore(host); store != nil {
+		return store.hazard
+	}
+	return nil
+}
+
+// hazardForProtect returns what makes it unsafe for Protect to admit the request, or nil.
+func (p *protector) hazardForProtect(l *layout, host *fiber.Ctx) *hazard {
+	if l.unsafeCookies != nil {
+		return l.unsafeCookies
+	}
+
+	store := l.storeBefore(host)
+	if store == nil {
+		return nil
+	}
+	route, err := match(p.check.routes().table, &routing.Request{Method: host.Method(), Path: host.Path()})
+	if err != nil || isPublic(route) { // admission refuses a request without a route
+		return nil
+	}
+	return store.hazard
+}
+
+// hazardForEndpoints returns what makes it unsafe to serve one of the gateway's own endpoints, or nil. A refusal could
+// cost a worker its lock, so requests that the idempotency middleware ignores by default are served.
+func (l *layout) hazardForEndpoints(host *fiber.Ctx) *hazard {
+	store := l.storeBefore(host)
+	if store == nil || (store.kind == builtinIdempotency && host.Get("X-Idempotency-Key") == "") {
+		return nil
+	}
+	return store.hazard
+}
+
+// storeBefore returns middleware that has passed the request on to the running handler and may store the response.
+func (l *layout) storeBefore(host *fiber.Ctx) *responseStore {
+	r := l.atRisk[host.Route()]
+	if r == nil {
+		return nil
+	}
+
+	for _, store := range r.stores {
+		if store.hasRun(host, r) && store.handlesMethod(host) {
+			return store
+		}
+	}
+	return nil
+}
+
+// hasRun reports whether the request went through the middleware on its way to the running handler, which is in current.
+func (s *responseStore) hasRun(host *fiber.Ctx, current *hostRoute) bool {
+	if s.in == current {
+		return s.index < handlerIndex(host)
+	}
+	if sent := sentPath(host); string(sent) != host.Path() && s.in.pattern.matches(string(sent)) {
+		return true
+	}
+	return s.in.pattern.matches(host.Path())
+}
+
+// handlesMethod reports whether the middleware may store the responses to requests with this method.
+func (s *responseStore) handlesMethod(host *fiber.Ctx) bool {
+	method := host.Method()
+	if s.kind == builtinIdempotency {
+		return !fiber.IsMethodSafe(method)
+	}
+	if method == fiber.MethodGet || method == fiber.MethodHead {
+		return true
+	}
+
+	// The cache can be configured for other methods. If it isn't, it says so in a header whose name is configurable too.
+	for _, value := range host.Response().Header.All() {
+		if string(value) == "unreachable" {
+			return false
+		}
+	}
+	return !strings.Contains(host.Get(fiber.HeaderCacheControl), "no-store") // the cache ignores such requests
+}
+
+// isPublic reports whether a route admits everyone as the same anonymous caller.
+func isPublic(route *routing.Route) bool {
+	return route.Auth == configs.ProxyAuthOff && route.AllowedIPs.Value == nil
+}
+
+// checkBeforeProtect returns an error if the middleware that app already has is unsafe in front of Protect.
+func checkBeforeProtect(app *fiber.App, table *routing.Table) error {
+	stackMu.Lock()
+	defer stackMu.Unlock()
+
+	l := newLayout(app)
+	if l.unsafeCookies != nil {
+		return l.unsafeCookies.asError()
+	}
+	for _, r := range l.atRisk {
+		for _, store := range r.stores {
+			if coversChecks(store.in.pattern, table) {
+				return store.hazard.asError()
+			}
+		}
+	}
+	return nil
+}
+
+// coversChecks reports whether middleware certainly runs for the lock endpoints or a route that isn't public. Other
+// overlaps are found when a request arrives.
+func coversChecks(middleware pathPattern, table *routing.Table) bool {
+	if middleware.matches("/locks/a") {
+		return true
+	}
+	if middleware.isLiteral && !isPublic(table.Covering(middleware.start)) {
+		return true
+	}
+	return slices.ContainsFunc(table.Routes(), func(route *routing.Route) bool {
+		return !route.IsPattern() && !isPublic(route) && middleware.matches(route.Prefix)
+	})
+}

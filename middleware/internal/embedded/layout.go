@@ -1,0 +1,161 @@
+package embedded
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/gofiber/fiber/v2"
+)
+
+// layout is what the gateway has learned from the host's routes. It's replaced if the host adds a handler.
+type layout struct {
+	handlerCount uint32
+	byMethod     map[string][]*hostRoute // the routes of each method, in order
+
+	unsafeCookies *hazard                     // nil unless the host uses Fiber's encryptcookie
+	atRisk        map[*fiber.Route]*hostRoute // only the routes with stores or openFiles
+}
+
+// hostRoute is one of the host's routes for one method.
+type hostRoute struct {
+	route   *fiber.Route
+	pattern pathPattern  // the paths for which Fiber runs the route
+	decoded pathPattern  // the same without escapes, as a file server reads a path
+	earlier []*hostRoute // the routes that precede it
+
+	hasOnlyGuards bool // true if the route passes every request on that it admits
+
+	stores    []*responseStore // the middleware in this route or an earlier one that stores responses
+	openFiles *hazard          // nil unless a later file server is a way around a guard in this route
+}
+
+// newLayout inspects an app. The caller must hold stackMu.
+func newLayout(app *fiber.App) *layout {
+	l := &layout{handlerCount: app.HandlersCount(), byMethod: map[string][]*hostRoute{}, atRisk: map[*fiber.Route]*hostRoute{}}
+	config, isMiddleware := app.Config(), middlewareTest(app)
+
+	for i, stack := range app.Stack() {
+		var routes []*hostRoute
+		for _, route := range stack {
+			pattern := newPathPattern(route.Path, isMiddleware(route), &config)
+			routes = append(routes, &hostRoute{
+				route: route, pattern: pattern, decoded: pattern.unescaped(), earlier: slices.Clip(routes),
+				hasOnlyGuards: !slices.ContainsFunc(route.Handlers, func(h fiber.Handler) bool { return kindOf(h) != kindGuard }),
+			})
+		}
+		l.byMethod[config.RequestMethods[i]] = routes
+		l.findHazards(routes)
+	}
+	return l
+}
+
+// pathPattern matches paths as Fiber matches them against a route, which it doesn't offer for middleware.
+type pathPattern struct {
+	text  string // the path that the host registered
+	start string // how every matching path begins
+
+	isLiteral bool // true if text has no parameters or wildcards
+	isPrefix  bool // true for the routes of Use and Static
+
+	isStrict, isCaseSensitive bool // the host's routing settings
+}
+
+func newPathPattern(text string, isPrefix bool, config *fiber.Config) pathPattern {
+	p := pathPattern{text: text, start: text, isLiteral: true, isPrefix: isPrefix, isStrict: config.StrictRouting, isCaseSensitive: config.CaseSensitive}
+	if end := strings.IndexAny(text, patternCharacters); end >= 0 {
+		p.start, p.isLiteral = text[:end], false
+	}
+	if !p.isLiteral || !p.isStrict {
+		p.start = strings.TrimRight(p.start, "/")
+	}
+	return p
+}
+
+func (p pathPattern) unescaped() pathPattern {
+	p.text, _ = unescape(p.text)
+	p.start, _ = unescape(p.start)
+	return p
+}
+
+// isWide reports whether the route matches paths with any number of segments.
+func (p pathPattern) isWide() bool { return p.isPrefix || strings.ContainsAny(p.text, wildcards) }
+
+func (p pathPattern) matches(path string) bool {
+	if len(path) < len(p.start) {
+		return false
+	}
+	if start := path[:len(p.start)]; start != p.start && (p.isCaseSensitive || !strings.EqualFold(start, p.start)) {
+		return false
+	}
+
+	if !p.isStrict {
+		path = strings.TrimRight(path, "/")
+	}
+	if p.isLiteral {
+		return p.isPrefix || len(path) == len(p.start)
+	}
+
+	config := fiber.Config{StrictRouting: p.isStrict, CaseSensitive: p.isCaseSensitive}
+	if fiber.RoutePatternMatch(path, p.text, config) {
+		return true
+	}
+	return p.isPrefix && fiber.RoutePatternMatch(path, strings.TrimRight(p.text, "/*")+"/*", config)
+}
+
+// appWatcher keeps the layout of one app current.
+type appWatcher struct {
+	app      *fiber.App
+	onChange func(*layout) // called with stackMu held, before any request sees the layout
+	current  atomic.Pointer[layout]
+}
+
+func (w *appWatcher) layout() *layout {
+	if l := w.current.Load(); l != nil && l.handlerCount == w.app.HandlersCount() {
+		return l
+	}
+
+	stackMu.Lock()
+	defer stackMu.Unlock()
+	if l := w.current.Load(); l != nil && l.handlerCount == w.app.HandlersCount() {
+		return l
+	}
+
+	l := newLayout(w.app)
+	w.onChange(l)
+	w.current.Store(l)
+	return l
+}
+
+// appWatchers has an appWatcher for each app that a handler has been added to.
+type appWatchers struct {
+	apps        sync.Map
+	newOnChange func(*fiber.App) func(*layout)
+}
+
+func (w *appWatchers) layoutOf(app *fiber.App) *layout {
+	watcher, ok := w.apps.Load(app)
+	if !ok {
+		watcher, _ = w.apps.LoadOrStore(app, &appWatcher{app: app, onChange: w.newOnChange(app)})
+	}
+	return watcher.(*appWatcher).layout() //nolint:errcheck // the map has nothing else
+}
+
+// handlerIndexField is the index of the field in which Fiber tracks the running handler; nil if this version has none.
+var handlerIndexField = func() []int {
+	if field, ok := reflect.TypeFor[fiber.Ctx]().FieldByName("indexHandler"); ok && field.Type.Kind() == reflect.Int {
+		return field.Index
+	}
+	return nil
+}()
+
+// handlerIndex returns the position of the running handler in its route. Fiber merges consecutive calls of Use into one
+// route, and a guard that the host has wrapped can't be found there in any other way.
+func handlerIndex(host *fiber.Ctx) int {
+	if handlerIndexField == nil {
+		return 0
+	}
+	return int(reflect.ValueOf(host).Elem().FieldByIndex(handlerIndexField).Int())
+}
