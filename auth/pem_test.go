@@ -102,7 +102,7 @@ func TestKeyFile_DistinguishesOtherFormatsFromBrokenJSON(t *testing.T) {
 
 		"UTF-16 without a mark": {strings.Join(strings.Split(key, ""), "\x00"), "line 1: byte 0x00 is not UTF-8 text; the file may be in UTF-16"},
 		"UTF-32":                {"\xff\xfe\x00\x00{\x00\x00\x00}\x00\x00\x00", "UTF-32"},
-		"Latin-1":               {"{\"keys\": [\n\xa0{}]}", "line 2: byte 0xA0 is not UTF-8 text"},
+		"Latin-1":               {"{\"keys\": [\n{\"kid\": \"M\xfcller\"}]}", "line 2: byte 0xFC is not UTF-8 text"},
 		"Ctrl-Z":                {"{\"keys\": []}\n\x1a", "line 2: control character U+001A"},
 
 		"an extra comma":  {"{\"keys\": [\n{},\n]}", "line 3: invalid JSON"},
