@@ -34,7 +34,7 @@ func TestBalancer_DocumentedHAProxyResendsOnlyUnansweredRenewals(t *testing.T) {
 		{"force release", harness.ForceRelease("d"), http.StatusBadGateway, 1},
 	}
 
-	for _, recipe := range []string{"../docs/production.md", "../docs/locks-only.md", "../deploy/haproxy/regional.cfg"} {
+	for _, recipe := range []string{"../docs/production.md", "../deploy/haproxy/regional.cfg"} {
 		for _, ending := range []connectionEnding{endByClose, endByReset} {
 			gateways := &droppingGateways{ending: ending, arrivals: map[string]int{}}
 			balancer := harness.New(t, nil) // never started; only used to create the client

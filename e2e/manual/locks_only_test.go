@@ -35,7 +35,7 @@ func TestLocksOnly_ManualWalkthrough(t *testing.T) {
 	replacements := slices.Clone(manualSteps)
 	for port, address := range map[string]string{
 		"8080": public, "9090": admin, "8081": redistest.FreeAddr(t), "9091": redistest.FreeAddr(t),
-		"8000": redistest.FreeAddr(t), "6380": redistest.FreeAddr(t),
+		"6380": redistest.FreeAddr(t),
 	} {
 		_, free, _ := net.SplitHostPort(address)
 		replacements = append(replacements, port, free)
