@@ -57,6 +57,11 @@ type Backend interface {
 	Batches() batcher.Stats
 }
 
+// Local is a store that only one gateway can use.
+type Local interface {
+	LastLease() time.Time
+}
+
 // Of returns the built-in store that s is or wraps. It returns nil for a custom store.
 func Of(s store.Store) Backend {
 	found, _ := store.As[Backend](s)

@@ -1,6 +1,8 @@
 package lockapi
 
 import (
+	"cmp"
+
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
@@ -82,9 +84,7 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 	if err == nil && command.Slots > 0 && l.Lines == nil {
 		err = request.Invalid("This gateway's lock store doesn't support the 'slots' field. To allow several holders, use a separate lock for each one.")
 	}
-	if invalid == nil {
-		invalid = err
-	}
+	invalid = cmp.Or(invalid, err, l.checkGateways(c))
 	if invalid != nil {
 		command = lockcore.Command{Op: lockcore.NoOp}
 	}

@@ -1,0 +1,57 @@
+package lockapi
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/protocol"
+	"github.com/project-locks/gateway/internal/testkit/bolttest"
+	"github.com/project-locks/gateway/middleware/internal/requesttest"
+)
+
+// sendWithGateways sends a request for the lock "a" from a client with the given X-Volcano-Gateways header.
+func (f *fixture) sendWithGateways(t *testing.T, method, count string) (status int) {
+	t.Helper()
+	req := httptest.NewRequestWithContext(t.Context(), method, "/locks/a/lease", strings.NewReader(`{"ttl_seconds":30}`))
+	req.Header.Set("Authorization", "Bearer "+f.Key)
+	req.Header.Set(protocol.HeaderLockToken, uuid.NewString())
+	req.Header.Set("X-Volcano-Gateways", count)
+
+	response, err := f.App.Test(req, -1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = response.Body.Close()
+	return response.StatusCode
+}
+
+func TestGateways_LocalStoreRefusesAClientWithAList(t *testing.T) {
+	s, err := bolttest.Open(filepath.Join(t.TempDir(), "locks.db"), func(uuid.UUID, string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close() //nolint:errcheck // a temporary store
+
+	f := newFixtureOn(t, s, NewQueues(0))
+	for _, count := range []string{"2", "10", "many"} {
+		if got := f.sendWithGateways(t, http.MethodPost, count); got != http.StatusBadRequest {
+			t.Errorf("acquire with %s gateways: got status %d, want 400", count, got)
+		}
+	}
+
+	// This has another lock token, so it also shows that the refused requests didn't take the lock.
+	if got := f.sendWithGateways(t, http.MethodPost, "1"); got != http.StatusCreated {
+		t.Errorf("acquire with one gateway: got status %d, want 201", got)
+	}
+}
+
+func TestGateways_OtherStoresServeAClientWithAList(t *testing.T) {
+	if got := newFixture(t, requesttest.Released).sendWithGateways(t, http.MethodDelete, "2"); got != http.StatusNoContent {
+		t.Errorf("release with two gateways on a custom store: got status %d, want 204", got)
+	}
+}
