@@ -33,6 +33,8 @@ routes:
   /office: {allowed_ips: [192.0.2.1]}
   /keyed: {key_header: X-Api-Key}
   /small: {max_body: 10B}
+  /buffered: {buffer_body: true, cost: 3}
+  /streamed: {buffer_body: false, cost: 3}
   /once: {auth: required}
   /free: {billable: false}
   /fixed: {cost: 3}
@@ -52,6 +54,8 @@ func addAPI(app *fiber.App) {
 			return fiber.NewError(status, "secret")
 		}
 
+		_ = c.Body() // like most handlers, this one waits for the body, and can't tell if reading it failed
+		c.Set("Content-Disposition", "inline")
 		c.Set("X-Cost", cmp.Or(c.Get("X-Cost"), c.Query("cost", "1")))
 		seen := fiber.Map{"tokens": 7}
 		for name, values := range c.GetReqHeaders() {
@@ -65,7 +69,12 @@ func addAPI(app *fiber.App) {
 
 // startBoth returns a proxy in front of an API, and the same API behind Protect.
 func startBoth(t *testing.T, policy string, add func(*fiber.App)) map[string]*site {
-	upstream := newApp(fiber.Config{})
+	return startBothWith(t, fiber.Config{}, policy, add)
+}
+
+// startBothWith is like startBoth, with a configuration for the protected app.
+func startBothWith(t *testing.T, config fiber.Config, policy string, add func(*fiber.App)) map[string]*site {
+	upstream := newApp(fiber.Config{BodyLimit: 32 * mib})
 	add(upstream)
 	proxy := newSite(t, policy, "GATEWAY_UPSTREAM="+serveApp(t, upstream))
 	public, admin := listen(t), listen(t)
@@ -79,7 +88,7 @@ func startBoth(t *testing.T, policy string, add func(*fiber.App)) map[string]*si
 		must(t, <-served)
 	})
 
-	inApp, app := newSite(t, policy), newApp(fiber.Config{})
+	inApp, app := newSite(t, policy), newApp(config)
 	inApp.Protect(app)
 	add(app)
 	inApp.url = serveApp(t, app)
@@ -95,6 +104,7 @@ type parityCase struct {
 	headers []string
 	body    string
 	chunked bool
+	isCut   bool   // true if the client stops sending before the end of the body
 	lock    string // a lock to acquire and name in the fence
 	isTwice bool   // true if the request is sent twice, and the second response is checked
 
@@ -164,6 +174,19 @@ func parityCases() []parityCase {
 	}
 }
 
+// brokenUploads returns cases that reach the gateway only if the app sets StreamRequestBody.
+func brokenUploads() []parityCase {
+	const service, invalid = auth.ServiceRole, "invalid_request"
+	part, one := strings.Repeat("x", 2*mib), bill{Requests: 1}
+
+	return []parityCase{
+		{name: "buffered part", line: "POST /buffered", role: service, body: part, isCut: true, wantStatus: 400, wantCode: invalid},
+		{name: "buffered chunks", line: "POST /buffered", role: service, body: part, chunked: true, isCut: true, wantStatus: 400, wantCode: invalid},
+		{name: "streamed part", line: "POST /streamed", role: service, body: part, isCut: true, wantStatus: 400, wantCode: invalid, wantBill: one},
+		{name: "streamed chunks", line: "POST /streamed", role: service, body: part, chunked: true, isCut: true, wantStatus: 400, wantCode: invalid, wantBill: one},
+	}
+}
+
 // outcome is what a client, the API and the operator see of a request, apart from times and ids.
 type outcome struct {
 	Status  int
@@ -171,6 +194,18 @@ type outcome struct {
 	Body    map[string]any    // for an admitted request, the identity headers that the API saw
 	Headers map[string]string // response headers that the route determines
 	Events  []audit.Event
+}
+
+func (c parityCase) send(s *site, key string, headers []string) *http.Response {
+	if c.isCut {
+		return s.sendPart(c.line, key, c.body, c.chunked, headers...)
+	}
+
+	var body io.Reader = strings.NewReader(c.body)
+	if c.chunked {
+		body = io.MultiReader(body) // hides the length
+	}
+	return s.open(c.line, key, body, headers...)
 }
 
 func (c parityCase) run(t *testing.T, s *site, key, requestID string) outcome {
@@ -186,11 +221,7 @@ func (c parityCase) run(t *testing.T, s *site, key, requestID string) outcome {
 		readAll(t, s.open(c.line, key, nil, headers...))
 	}
 
-	var body io.Reader = strings.NewReader(c.body)
-	if c.chunked {
-		body = io.MultiReader(body) // hides the length
-	}
-	response := s.open(c.line, key, body, append(headers, "X-Volcano-Request-Id", requestID)...)
+	response := c.send(s, key, append(headers, "X-Volcano-Request-Id", requestID))
 
 	got := outcome{Status: response.StatusCode, Headers: map[string]string{}}
 	if text := readAll(t, response); text != "" && json.Unmarshal([]byte(text), &got.Body) != nil {
@@ -203,7 +234,10 @@ func (c parityCase) run(t *testing.T, s *site, key, requestID string) outcome {
 		}
 	}
 
-	names := []string{"Www-Authenticate", "X-Ratelimit-Limit", "X-Cost"}
+	names := []string{"Www-Authenticate", "X-Ratelimit-Limit", "Content-Disposition"}
+	if !c.isCut { // an app can't tell a handler's own headers from those that middleware adds to every response
+		names = append(names, "X-Cost")
+	}
 	if strings.Contains(c.line, "/web") && c.wantStatus != http.StatusForbidden {
 		names = append(names, "Access-Control-Allow-Origin", "Access-Control-Allow-Methods")
 	}
@@ -223,10 +257,19 @@ func (c parityCase) run(t *testing.T, s *site, key, requestID string) outcome {
 
 func TestProtect_DecidesBillsAndAuditsLikeTheProxy(t *testing.T) {
 	t.Parallel()
-	testkit.AvoidMidnight(time.Minute)
-	sites := startBoth(t, sharedPolicy, addAPI)
+	wantParity(t, fiber.Config{}, parityCases())
+}
 
-	for _, c := range parityCases() {
+func TestProtect_TreatsBrokenUploadsLikeTheProxy(t *testing.T) {
+	t.Parallel()
+	wantParity(t, fiber.Config{StreamRequestBody: true}, brokenUploads())
+}
+
+func wantParity(t *testing.T, config fiber.Config, cases []parityCase) {
+	testkit.AvoidMidnight(time.Minute)
+	sites := startBothWith(t, config, sharedPolicy, addAPI)
+
+	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			project, requestID, key := uuid.New(), uuid.NewString(), ""
 			if c.role != "" {

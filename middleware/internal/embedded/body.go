@@ -3,12 +3,16 @@ package embedded
 import (
 	"errors"
 	"io"
+	"os"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/transport/spool"
 	"github.com/project-locks/gateway/middleware/internal/admission"
 	"github.com/project-locks/gateway/middleware/internal/apicall"
 )
@@ -38,90 +42,152 @@ func (g *guardedRequest) receiveBody(route *policy.Route) (waited bool, err erro
 	}
 
 	began := time.Now()
-	owner, spool := apicall.BodyOwner(g.record), g.first.shared.spool
-	buffer := spool.NewBody(owner, nil)
-	g.body = &checkedBody{from: request.BodyStream(), route: *route}
-	if err = spool.CheckLength(owner, bodySize(request)); err == nil {
+	owner, bodies := apicall.BodyOwner(g.record), g.first.shared.spool
+	buffer := bodies.NewBody(owner, nil)
+	g.body = newCheckedBody(request, new(*route))
+	if err = bodies.CheckLength(owner, bodySize(request)); err == nil {
 		_, err = buffer.ReadFrom(g.body)
 	}
 	if err != nil {
 		g.request.SetConnectionClose() // the rest of the body is unread
-		if g.body.isBroken {
-			return true, apicall.ErrIncompleteBody
+		if refusal := g.body.refusal(); refusal != nil {
+			return true, refusal
 		}
 		return true, apicall.BufferProblem(err, time.Since(began))
 	}
 
-	g.request.SetUserValue(buffer, buffer) // closes it along with the Record, even if the host never resets its request
-	request.SetBodyStream(io.NopCloser(buffer), int(buffer.Len()))
+	buffered := &bufferedBody{body: buffer}
+	g.request.SetUserValue(buffered, buffered) // closes it along with the Record, even if the host never resets its request
+	request.SetBodyStream(io.NopCloser(buffered), int(buffer.Len()))
 	g.record.FencedAt = time.Time{} // force a new check, because the last one preceded the end of the body
 	return true, nil
 }
 
-// watchBody makes the handlers' reads of a streamed body fail if it exceeds the route's max_body, or if the client
-// loses the route's lock.
+var errBodyDiscarded = errors.New("gateway: the rest of the request body was discarded, because its response has ended")
+
+// bufferedBody is a body in the spool. A streamed response may still be reading it on another goroutine when the
+// gateway closes it.
+type bufferedBody struct {
+	mu          sync.Mutex
+	body        *spool.Body
+	isDiscarded bool // true if it was closed before its end
+}
+
+func (b *bufferedBody) Read(p []byte) (int, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	if b.isDiscarded {
+		return 0, errBodyDiscarded
+	}
+	return b.body.Read(p)
+}
+
+// Close implements io.Closer.
+func (b *bufferedBody) Close() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	b.isDiscarded = b.isDiscarded || b.body.Len() > 0
+	return b.body.Close()
+}
+
+// watchBody makes the handlers' reads of a streamed body fail if it ends early or exceeds the route's max_body, or if
+// the client loses the route's lock.
 func (g *guardedRequest) watchBody() {
 	request := &g.host.Request
-	length := request.Header.ContentLength()
-	needsLock := g.route.Lock.Value != "" && g.record.Has.Fence
-	if !isArriving(request) || g.body != nil || (length > 0 && !needsLock) {
+	if !isArriving(request) || g.body != nil {
 		return
 	}
 
-	price, identity := g.price, g.appendIdentity(nil)
-	g.body = &checkedBody{from: request.BodyStream(), route: g.route.Effective}
-	g.body.onEnd = func() { // the trailers have just arrived
-		dropReservedTrailers(&request.Header, price)
-		setHeaderLines(&request.Header, identity)
+	g.body = newCheckedBody(request, &g.route.Effective)
+	if isChunkedStream(request) {
+		price, identity := g.price, g.appendIdentity(nil)
+		g.body.onEnd = func() { // the trailers have just arrived
+			dropReservedTrailers(&request.Header, price)
+			setHeaderLines(&request.Header, identity)
+		}
 	}
-	if needsLock {
+	if g.route.Lock.Value != "" && g.record.Has.Fence {
 		g.body.checkLease = g.first.Locks.FollowFence(g.record)
 	}
-	request.SetBodyStream(g.body, length)
+	request.SetBodyStream(g.body, request.Header.ContentLength())
 }
 
 // checkedBody reads a streamed request body. The host may read it on any goroutine, even after its handler has
 // returned, so it shares nothing with the Record.
 type checkedBody struct {
 	from       io.Reader
-	route      policy.Route
+	length     int64 // declared size in bytes; negative for a chunked body
+	route      *policy.Route
 	checkLease func(isLast bool) error // nil unless the route has a lock
 	onEnd      func()                  // may be nil
 
-	size     int64
-	isBroken bool // true if the client's stream failed
-	refused  atomic.Pointer[error]
+	size    int64 // bytes read so far
+	failure atomic.Pointer[bodyFailure]
+}
+
+// bodyFailure is why a body can't be read to its end.
+type bodyFailure struct {
+	forReader error
+	forClient error
+}
+
+func newCheckedBody(request *fasthttp.Request, route *policy.Route) *checkedBody {
+	return &checkedBody{from: request.BodyStream(), length: bodySize(request), route: route}
 }
 
 func (b *checkedBody) Read(p []byte) (int, error) {
-	if refusal := b.refusal(); refusal != nil {
-		return 0, refusal
+	if failure := b.failure.Load(); failure != nil {
+		return 0, failure.forReader
 	}
 
 	n, err := b.from.Read(p)
 	b.size += int64(n)
+	if errors.Is(err, io.EOF) && b.size < b.length { // fasthttp reports a truncated body as io.EOF
+		err = io.ErrUnexpectedEOF
+	}
+
 	isLast := errors.Is(err, io.EOF)
-	b.isBroken = err != nil && !isLast
 	if isLast && b.onEnd != nil {
 		b.onEnd()
 		b.onEnd = nil
 	}
 
-	refusal := admission.PermitBody(b.size, &b.route)
-	if refusal == nil && b.checkLease != nil {
-		refusal = b.checkLease(isLast)
-	}
-	if refusal != nil {
-		b.refused.Store(&refusal)
+	if refusal := b.check(isLast); refusal != nil {
+		b.failure.Store(&bodyFailure{forReader: refusal, forClient: refusal})
 		return 0, refusal
+	}
+	if err != nil && !isLast {
+		b.failure.Store(&bodyFailure{forReader: err, forClient: readProblem(err)})
 	}
 	return n, err
 }
 
-// refusal returns the error with which the gateway cut off the body, if any. b may be nil.
+// check returns an error if the route doesn't allow what has been read so far.
+func (b *checkedBody) check(isLast bool) error {
+	if err := admission.PermitBody(b.size, b.route); err != nil || b.checkLease == nil {
+		return err
+	}
+	return b.checkLease(isLast)
+}
+
+// readProblem returns the response for a client whose body couldn't be read, as the proxy does.
+func readProblem(err error) error {
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return fiber.ErrRequestTimeout
+	}
+	return apicall.ErrIncompleteBody
+}
+
+// refusal returns the response for a body that was cut off or broken, if it was. It replaces the handlers' response,
+// because Fiber's Body and BodyParser hide read errors from them. b may be nil.
 func (b *checkedBody) refusal() error {
-	if b == nil || b.refused.Load() == nil {
+	if b == nil {
 		return nil
 	}
-	return *b.refused.Load()
+	if failure := b.failure.Load(); failure != nil {
+		return failure.forClient
+	}
+	return nil
 }

@@ -44,6 +44,8 @@ type hostState struct {
 	streams   hostStreams
 	spool     *spool.Spool
 
+	bodyLimits []int64 // the distinct BodyLimit settings of the hosts; guarded by reloading
+
 	hasGuard       atomic.Bool // true once a guard has been created, wherever the host puts it
 	apps           appWatchers
 	rewriteWarning wait.LastTime // throttles warnAboutRewrite
@@ -140,6 +142,9 @@ func (e *endpoints) serve(host *fiber.Ctx, path []byte) error {
 	e.Observer.End(c, r, time.Now())
 	mountLocation(c, host, path)
 	copyResponse(c, host)
+	if isChunkedStream(&c.Request) { // an endpoint closes a stream that it has read
+		closeAfterUnreadBody(host.Context())
+	}
 	return nil
 }
 

@@ -164,6 +164,9 @@ func (e Handlers) warnAboutSetup(app *fiber.App, l *layout) {
 	if l.unsafeCookies != nil && !e.shared.hasGuard.Load() {
 		e.log().Warn(l.unsafeCookies.text)
 	}
+	if e.shared.hasGuard.Load() {
+		e.watchBodyLimit(app)
+	}
 
 	// Without Protect or Handler at the root, nothing can close the gaps.
 	isMiddleware := middlewareTest(app)

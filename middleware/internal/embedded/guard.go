@@ -173,6 +173,7 @@ func (g *guardedRequest) run(host *fiber.Ctx, next fiber.Handler) error {
 	if problem := g.body.refusal(); problem != nil && g.record.Code == "" {
 		g.isAborted = true
 		g.request.SetConnectionClose() // the rest of the body is unread
+		dropHeaders(&host.Response().Header, describesResult)
 		return g.refuse(host, problem)
 	}
 
@@ -247,7 +248,12 @@ func (g *guardedRequest) end() {
 		g.reportWithoutServer()
 		return
 	}
+
+	leftUnread := g.refusalLeftBodyUnread()
 	g.closeAfterResponse(afterResponse{g})
+	if leftUnread {
+		closeAfterUnreadBody(g.host) // last, so that the audit doesn't wait for the client
+	}
 }
 
 func (g *guardedRequest) awaitsErrorHandler() bool { return !g.isAnswered && g.isPriced() }

@@ -49,6 +49,7 @@ func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Rec
 		return nil
 	})
 
+	e.watchBodyLimit(app)
 	p.watchEarlier(app)
 	app.Use(p.handle)
 }

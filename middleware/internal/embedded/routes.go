@@ -33,6 +33,9 @@ func (e Handlers) routes() *hostRoutes {
 	for _, route := range routes.table.Routes() {
 		routes.prices = append(routes.prices, apicall.NewPrice(route))
 	}
+	for _, limit := range e.shared.bodyLimits {
+		e.warnAboutBodyLimit(routes, limit)
+	}
 	e.shared.routes.Store(routes)
 	return routes
 }
