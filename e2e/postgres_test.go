@@ -86,7 +86,7 @@ func TestPostgres_RefusesAcquiresAlongsideAnAsynchronousStandby(t *testing.T) {
 	c.Renew("job", owner, 600).Granted(http.StatusOK)
 	g.UntilAdmin(t, "/readyz", "")
 	g.UntilAdmin(t, "/status", "standby is asynchronous")
-	harness.Call(t, g.Settings, "", "check", "--strict").WantError(t, optOut)
+	harness.Call(t, g.Settings, "", "check").WantError(t, optOut)
 
 	db.WaitForStandby(t, true)
 	c.Acquire("other", owner, 600).Granted(http.StatusCreated)

@@ -62,6 +62,13 @@ type Local interface {
 	LastLease() time.Time
 }
 
+// Refuser is implemented by stores that can return a [store.Refusal].
+type Refuser interface {
+	// RefusesAcquires reports whether the server's setup, as of the last Ping, would cause acquires to be refused. The
+	// remote argument is as in lockcore.Command.
+	RefusesAcquires(remote bool) bool
+}
+
 // Of returns the built-in store that s is or wraps. It returns nil for a custom store.
 func Of(s store.Store) Backend {
 	found, _ := store.As[Backend](s)

@@ -196,6 +196,9 @@ func (s *pgStore) watchStandbys(ctx context.Context) {
 	}
 }
 
+// RefusesAcquires implements backend.Refuser.
+func (s *pgStore) RefusesAcquires(bool) bool { return s.guard.load().refuses() }
+
 // problems returns a problem while acquires are refused.
 func (g *standbyGuard) problems() []health.Problem {
 	if state := g.load(); state.refuses() {

@@ -4,10 +4,12 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
 var _ interface {
+	backend.Refuser
 	health.Reporter
 	health.Warner
 } = (*redisStore)(nil)
@@ -39,6 +41,16 @@ func (s *redisStore) Problems() (all []health.Problem) {
 		}
 	}
 	return all
+}
+
+// RefusesAcquires implements backend.Refuser. In a cluster, one such primary is enough.
+func (s *redisStore) RefusesAcquires(remote bool) bool {
+	for p := range s.all() {
+		if remote && p.persistence.isVolatile.Load() {
+			return true
+		}
+	}
+	return false
 }
 
 // Warnings implements health.Warner.
