@@ -8,16 +8,24 @@ import (
 	"github.com/project-locks/gateway/internal/setup/inuse"
 )
 
-// checkInUse records in the store whether this gateway has a separate audit history or a registry, and checks whether
-// it lacks one that others use. Call it once both are open, so that an invalid URL records nothing.
+// checkInUse checks whether this gateway lacks a separate audit history or a registry that others use. Once it's
+// serving, it records its own in the store. Both must be open.
 func (g *Gateway) checkInUse(hasKeeper bool) {
 	if g.backend != nil {
 		g.inUse = inuse.Start(inuse.Config{
 			Record: g.backend, Parts: inuse.PartsOf(g.settings, hasKeeper), Timeout: g.settings.StoreTimeout, Logger: g.log,
-			IsDown: func() bool { return g.breaker.Err() != nil },
+			IsDown: func() bool { return g.breaker.Err() != nil }, WasReached: g.hasReached,
 		})
 		g.closeLater(g.inUse)
 	}
+}
+
+// hasReached reports whether a part has worked since the start, which shows that its URL is valid.
+func (g *Gateway) hasReached(part inuse.Part) bool {
+	if part == inuse.Registry {
+		return g.registry.Ready() == nil
+	}
+	return g.records.History.WasWritten()
 }
 
 // inUseProblems returns a problem for each part that this gateway lacks.

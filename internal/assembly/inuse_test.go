@@ -1,20 +1,27 @@
 package assembly_test
 
 import (
+	"errors"
 	"io"
+	"log/slog"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/pgstore"
 	"github.com/project-locks/gateway/stores"
 )
 
@@ -32,6 +39,50 @@ func startApp(t *testing.T, project uuid.UUID, environ map[string]string) region
 	r.app.Use(r.Handler())
 	r.app.Get("/", r.GuardFor(anyRole), teapot)
 	return r.as(auth.Grant{Kind: auth.ServiceRole})
+}
+
+// recordedIn returns the names of the parts that a PostgreSQL store has recorded.
+func recordedIn(t *testing.T, url string) []string {
+	t.Helper()
+	s, err := pgstore.At(pgstore.Config{URL: url})(store.Options{Timeout: time.Minute, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	names, err := backend.Of(s).InUse(t.Context())
+	if err := errors.Join(err, s.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return names
+}
+
+func TestInUse_AppRecordsOnlyWhatItHasServedWith(t *testing.T) {
+	t.Parallel()
+	registry, unreachable := "bolt://"+t.TempDir()+"/registry.db", redistest.FreeAddr(t)
+	request := func(app regionalApp) { app.send(http.StatusUnauthorized, "GET /", "", "authorization", "") }
+	for _, c := range []struct {
+		name, variable, value string
+		serve                 func(regionalApp)
+		want                  []string
+	}{
+		{"no request for the registry", "GATEWAY_REGISTRY", registry, func(regionalApp) {}, nil},
+		{"no request for the history", "GATEWAY_AUDIT_HISTORY", redistest.Start(t).URL(), func(regionalApp) {}, nil},
+		{"wrong registry URL", "GATEWAY_REGISTRY", "postgres://" + unreachable + "/registry", request, nil},
+		{"wrong history URL", "GATEWAY_AUDIT_HISTORY", "redis://" + unreachable, request, nil},
+		{"one request", "GATEWAY_REGISTRY", registry, request, []string{"registry"}},
+		{"one admin request", "GATEWAY_REGISTRY", registry, func(app regionalApp) { app.wantPage("/healthz") }, []string{"registry"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			locks := pgtest.Start(t).URL()
+			app := startApp(t, uuid.New(), map[string]string{"GATEWAY_STORE": locks, "GATEWAY_SHUTDOWN_TIMEOUT": "1s", c.variable: c.value})
+			c.serve(app)
+			_ = app.Close() // may fail to flush the history
+
+			if got := recordedIn(t, locks); !slices.Equal(got, c.want) {
+				t.Errorf("with %s=%s, the store recorded %q, want %q", c.variable, c.value, got, c.want)
+			}
+		})
+	}
 }
 
 func TestInUse_AppWithoutTheSettingOnlyRenewsAndReleases(t *testing.T) {
@@ -53,6 +104,7 @@ func TestInUse_AppWithoutTheSettingOnlyRenewsAndReleases(t *testing.T) {
 
 			earlier := start("")
 			start(c.value).send(http.StatusCreated, "POST /locks/a/lease", ttl, token...)
+			testkit.Eventually(t, "the setting is recorded", func() bool { return len(recordedIn(t, locks)) > 0 })
 			start(c.override).send(http.StatusTeapot, "GET /", "")
 			lacking := start("")
 			earlier.send(http.StatusTeapot, "GET /", "")

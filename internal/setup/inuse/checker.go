@@ -14,7 +14,7 @@ import (
 const (
 	retryDelay    = 500 * time.Millisecond
 	outageDelay   = 10 * time.Second // longest delay while the store is down; some providers charge for failed commands
-	renewInterval = time.Minute      // how often to make sure that the store still has the names, since Redis can lose data
+	renewInterval = time.Minute      // how often to reread the record, since other gateways add names and Redis can lose them
 
 	// warnAfter is the number of consecutive failures that causes a warning. A brief outage doesn't need one, because
 	// the store's circuit breaker reports it.
@@ -23,26 +23,30 @@ const (
 
 // Config holds what a Checker needs.
 type Config struct {
-	Record  Record
-	Parts   Parts
-	Timeout time.Duration // time limit for one attempt
-	IsDown  func() bool   // reports whether the store is known to be failing, without contacting it
-	Logger  *slog.Logger
+	Record     Record
+	Parts      Parts
+	Timeout    time.Duration   // time limit for one attempt
+	IsDown     func() bool     // reports whether the store is known to be failing, without contacting it
+	WasReached func(Part) bool // reports whether a used part has worked since the start, without contacting it
+	Logger     *slog.Logger
 }
 
 // Checker records the parts that a serving gateway uses, and finds those that it lacks. A nil Checker finds none.
 type Checker struct {
 	config Config
 
-	missing atomic.Pointer[[]Part] // nil until the store has answered
-	stop    context.CancelFunc
-	running sync.WaitGroup
+	isServing atomic.Bool
+	missing   atomic.Pointer[[]Part]   // nil until the store has answered
+	recorded  atomic.Pointer[[]string] // the record after the last attempt that could read it
+	stop      context.CancelFunc
+	running   sync.WaitGroup
 }
 
 // Start makes the first attempt before it returns. It continues in the background.
 func Start(config Config) *Checker {
 	ctx, stop := context.WithCancel(context.Background())
 	c := &Checker{config: config, stop: stop}
+	c.recorded.Store(new([]string))
 	if len(config.Parts.Used)+len(config.Parts.Unset) > 0 {
 		err := c.sync(ctx)
 		c.running.Go(func() { c.repeat(ctx, err) })
@@ -50,7 +54,7 @@ func Start(config Config) *Checker {
 	return c
 }
 
-// repeat calls sync for as long as there is anything to check or record. err is the result of the first attempt.
+// repeat calls sync until ctx ends. err is the result of the first attempt.
 func (c *Checker) repeat(ctx context.Context, err error) {
 	for {
 		for failures := 1; err != nil; failures++ {
@@ -63,11 +67,26 @@ func (c *Checker) repeat(ctx context.Context, err error) {
 			err = c.sync(ctx)
 		}
 
-		if len(c.config.Parts.Used) == 0 || !wait.Sleep(ctx, renewInterval) {
+		if !c.waitToRenew(ctx) {
 			return
 		}
 		err = c.sync(ctx)
 	}
+}
+
+// waitToRenew waits for renewInterval, or until a part is due to be recorded. It returns false if ctx ends first.
+func (c *Checker) waitToRenew(ctx context.Context) bool {
+	if len(c.unrecorded()) == 0 {
+		return wait.Sleep(ctx, renewInterval)
+	}
+
+	began := time.Now()
+	for wait.Sleep(ctx, retryDelay) {
+		if len(c.due()) > 0 || time.Since(began) >= renewInterval {
+			return true
+		}
+	}
+	return false
 }
 
 // waitToRetry waits for retryDelay, and up to outageDelay while the store is down. It returns false if ctx ends first.
@@ -81,7 +100,7 @@ func (c *Checker) waitToRetry(ctx context.Context) bool {
 	return false
 }
 
-// sync checks the record unless that's been done, and adds the names that it lacks.
+// sync reads the record and adds the names that are due.
 func (c *Checker) sync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, c.config.Timeout)
 	defer cancel()
@@ -97,21 +116,52 @@ func (c *Checker) sync(ctx context.Context) error {
 		}
 	}
 
-	for _, part := range c.config.Parts.Used {
-		if slices.Contains(recorded, part.Name) {
-			continue
+	warned := c.Warnings()
+	c.recorded.Store(&recorded)
+	for _, warning := range c.Warnings() {
+		if !slices.Contains(warned, warning) {
+			c.config.Logger.Warn(warning)
 		}
+	}
+
+	for _, part := range c.due() {
 		if err := c.config.Record.AddInUse(ctx, part.Name); err != nil {
 			return err
 		}
+		c.recorded.Store(new(slices.Concat(*c.recorded.Load(), []string{part.Name})))
 	}
 	return nil
 }
 
-// CatchUp checks the record now if the store hasn't responded yet. It keeps a gateway from becoming ready between
-// the store's return and the next retry.
+// unrecorded returns the used parts that the record lacks.
+func (c *Checker) unrecorded() []Part {
+	recorded := *c.recorded.Load()
+	return slices.DeleteFunc(slices.Clone(c.config.Parts.Used), func(part Part) bool { return slices.Contains(recorded, part.Name) })
+}
+
+// due returns the unrecorded parts that this gateway has served with. A gateway that refuses requests isn't serving.
+func (c *Checker) due() []Part {
+	if !c.isServing.Load() || len(c.Missing()) > 0 {
+		return nil
+	}
+	return slices.DeleteFunc(c.unrecorded(), func(part Part) bool { return !c.config.WasReached(part) })
+}
+
+// NoteServing reports that the gateway is listening or has received a request. It's cheap enough to call for each one.
+func (c *Checker) NoteServing() {
+	if c != nil && !c.isServing.Load() {
+		c.isServing.Store(true)
+	}
+}
+
+// CatchUp does now what the background work would do shortly. It keeps a gateway from becoming ready before it has
+// checked the record and added its own parts.
 func (c *Checker) CatchUp(ctx context.Context) {
-	if c != nil && len(c.config.Parts.Unset) > 0 && c.missing.Load() == nil {
+	if c == nil {
+		return
+	}
+
+	if isUnchecked := len(c.config.Parts.Unset) > 0 && c.missing.Load() == nil; isUnchecked || len(c.due()) > 0 {
 		_ = c.sync(ctx) // the background retries report a lasting failure
 	}
 }
@@ -127,9 +177,30 @@ func (c *Checker) Missing() []Part {
 	return nil
 }
 
-// Close stops the background work.
+// Warnings returns a warning for each part that was recorded after this gateway started without it. It doesn't contact
+// the store.
+func (c *Checker) Warnings() (all []string) {
+	if c == nil {
+		return nil
+	}
+
+	for _, part := range c.config.Parts.Missing(*c.recorded.Load()) {
+		if !slices.Contains(c.Missing(), part) {
+			all = append(all, part.warning())
+		}
+	}
+	return all
+}
+
+// Close stops the background work. If the gateway has only just begun to serve, it records its parts first.
 func (c *Checker) Close() error {
 	c.stop()
 	c.running.Wait()
+
+	if len(c.due()) > 0 && !c.config.IsDown() {
+		if err := c.sync(context.Background()); err != nil {
+			c.config.Logger.Warn("can't record in the store that an audit history or a registry is in use", "error", err)
+		}
+	}
 	return nil
 }

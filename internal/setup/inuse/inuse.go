@@ -2,9 +2,12 @@
 // store use. Without the history, its requests would be missing from bills. Without the registry, it would accept
 // revoked keys.
 //
-// A serving gateway records in the lock store which of the two it uses. Only their names are stored, because a URL may
-// hold a password, and one server can have several URLs. A gateway that leaves one unset checks the record once, when
-// it starts or as soon as the store responds. A rollout that adds a setting therefore stops no running gateway.
+// A gateway records in the lock store which of the two it uses, but only once it's serving and has reached them, so a
+// failed start affects no other gateway. Only their names are stored, because a URL may hold a password, and one server
+// can have several URLs.
+//
+// A gateway that leaves one unset refuses requests only if the name is already there when it starts, or when the store
+// first responds. A name that appears later causes a warning, so a rollout that adds a setting stops no running gateway.
 //
 // Nothing removes a name, or one misconfigured gateway could lift the protection for all. To stop using a part, the
 // operator sets its variable to store or off, which skips the check.
@@ -50,6 +53,12 @@ var (
 // Explain returns the error text for a gateway that lacks the part.
 func (p Part) Explain() string {
 	return p.Variable + ": not set, although gateways on this store have used it; set it as on those gateways, or, " + p.OptOut
+}
+
+// warning returns the text for a running gateway whose next start would lack the part.
+func (p Part) warning() string {
+	return p.Variable + ": not set, although another gateway on this store has used it, so this gateway will refuse requests " +
+		"after its next start; set it as on that gateway, or, " + p.OptOut
 }
 
 // Parts sorts the parts by what a gateway's settings say about them. A part that is explicitly turned off is in neither list.

@@ -6,7 +6,9 @@ import (
 	"log/slog"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -83,10 +85,26 @@ func (r *fakeRecord) change(d time.Duration, edit func()) {
 	synctest.Wait()
 }
 
+// start starts the checker of a gateway that is serving and has reached its parts.
 func start(t *testing.T, record *fakeRecord, parts Parts) *Checker {
-	c := Start(Config{Record: record, Parts: parts, Timeout: time.Second, IsDown: record.isFailing, Logger: slog.New(slog.DiscardHandler)})
+	c := startIdle(t, record, parts, func(Part) bool { return true })
+	c.NoteServing()
+	return c
+}
+
+func startIdle(t *testing.T, record *fakeRecord, parts Parts, wasReached func(Part) bool) *Checker {
+	c := Start(Config{
+		Record: record, Parts: parts, Timeout: time.Second, IsDown: record.isFailing, WasReached: wasReached, Logger: slog.New(slog.DiscardHandler),
+	})
 	t.Cleanup(func() { _ = c.Close() })
 	return c
+}
+
+func wantRecorded(t *testing.T, when string, record *fakeRecord, want ...string) {
+	t.Helper()
+	if got, _ := record.InUse(t.Context()); !slices.Equal(got, want) {
+		t.Errorf("%s: the store has %q, want %q", when, got, want)
+	}
 }
 
 func wantMissing(t *testing.T, when string, c *Checker, want ...Part) {
@@ -99,13 +117,41 @@ func wantMissing(t *testing.T, when string, c *Checker, want ...Part) {
 func TestChecker_AddedSettingStopsNoRunningGateway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		record := &fakeRecord{}
-		withoutRegistry := Parts{Used: []Part{History}, Unset: []Part{Registry}}
+		withoutRegistry := Parts{Unset: []Part{History, Registry}}
 		running := start(t, record, withoutRegistry)
-		start(t, record, Parts{Used: []Part{History, Registry}})
+		start(t, record, Parts{Used: []Part{Registry}}).CatchUp(t.Context())
 
-		wantMissing(t, "started after the rollout began", start(t, record, withoutRegistry), Registry)
-		time.Sleep(time.Hour)
+		later := start(t, record, withoutRegistry)
+		wantMissing(t, "started after the rollout began", later, Registry)
+		record.change(renewInterval, func() {})
 		wantMissing(t, "started before the rollout", running)
+
+		if got := running.Warnings(); len(got) != 1 || !strings.Contains(got[0], "GATEWAY_REGISTRY: not set") || !strings.Contains(got[0], "next start") {
+			t.Errorf("started before the rollout: got the warnings %q, want one about GATEWAY_REGISTRY and the next start", got)
+		}
+		if got := later.Warnings(); len(got) > 0 {
+			t.Errorf("already refusing requests: got the warnings %q, want none", got)
+		}
+	})
+}
+
+func TestChecker_RecordsOnlyWhatTheGatewayHasServedWith(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		record := &fakeRecord{}
+		var hasRegistry atomic.Bool
+		c := startIdle(t, record, Parts{Used: []Part{History, Registry}}, func(part Part) bool { return part == History || hasRegistry.Load() })
+		record.change(time.Hour, func() {})
+		wantRecorded(t, "before serving", record)
+
+		record.change(time.Second, c.NoteServing)
+		wantRecorded(t, "serving without the registry", record, History.Name)
+
+		refusing := start(t, record, Parts{Used: []Part{Registry}, Unset: []Part{History}})
+		refusing.CatchUp(t.Context())
+		wantRecorded(t, "after a gateway that refuses requests has reached the registry", record, History.Name)
+
+		record.change(time.Second, func() { hasRegistry.Store(true) })
+		wantRecorded(t, "serving with both", record, History.Name, Registry.Name)
 	})
 }
 
@@ -133,17 +179,14 @@ func TestChecker_ChecksAsSoonAsTheStoreAnswers(t *testing.T) {
 func TestChecker_KeepsRecording(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		record := &fakeRecord{names: []string{History.Name}, isFull: true}
-		wantMissing(t, "on a full store", start(t, record, Parts{Used: []Part{Registry}, Unset: []Part{History}}), History)
+		wantMissing(t, "on a full store", start(t, record, Parts{Unset: []Part{History}}), History)
+		start(t, record, Parts{Used: []Part{Registry}})
 
 		time.Sleep(time.Hour)
 		record.change(time.Second, func() { record.isFull = false })
-		if got, _ := record.InUse(t.Context()); !slices.Contains(got, Registry.Name) {
-			t.Errorf("a second after the store got space, it has %q, want the registry too", got)
-		}
+		wantRecorded(t, "a second after the store got space", record, History.Name, Registry.Name)
 
 		record.change(renewInterval, func() { record.names = nil })
-		if got, _ := record.InUse(t.Context()); !slices.Equal(got, []string{Registry.Name}) {
-			t.Errorf("a minute after the store lost its data, it has %q, want only the registry", got)
-		}
+		wantRecorded(t, "a minute after the store lost its data", record, Registry.Name)
 	})
 }

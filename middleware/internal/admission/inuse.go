@@ -14,6 +14,8 @@ import (
 // checkInUse refuses a request if the gateway lacks an audit history or registry that other gateways on its store use.
 // Renewals and releases pass, so that the mistake costs no holder its lock.
 func (a *Admission) checkInUse(r *request.Record) error {
+	a.InUse.NoteServing() // an app's gateway has no other way to tell
+
 	missing := a.InUse.Missing()
 	if len(missing) == 0 || r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() {
 		return nil
