@@ -34,11 +34,13 @@ func reportAfter(host *fiber.Ctx, isOutermost bool, next fiber.Handler) error {
 		}
 	}()
 
-	// Handling the error hides it from earlier middleware, so leave it alone if the status is predictable.
 	err := next(host)
-	if err != nil && len(pending.requests) > 0 && (isOutermost || hasOwnErrorHandler(host.App())) {
+	awaitsStatus := err != nil && len(pending.requests) > 0
+
+	// Handling the error hides it from earlier middleware, so leave it alone if the status is predictable.
+	if awaitsStatus && (isOutermost || hasOwnErrorHandler(host.App())) {
 		if host.App().ErrorHandler(host, err) != nil {
-			_ = host.SendStatus(fiber.StatusInternalServerError) // as Fiber does; it can't fail
+			_ = host.SendStatus(fiber.StatusInternalServerError) // Fiber does the same. SendStatus never fails.
 		}
 		err = nil
 	}

@@ -66,7 +66,8 @@ type pathPattern struct {
 func newPathPattern(text string, isPrefix bool, config *fiber.Config) pathPattern {
 	p := pathPattern{text: text, start: text, isLiteral: true, isPrefix: isPrefix, isStrict: config.StrictRouting, isCaseSensitive: config.CaseSensitive}
 	if end := strings.IndexAny(text, patternCharacters); end >= 0 {
-		p.start, p.isLiteral = text[:end], false
+		p.start = text[:end]
+		p.isLiteral = false
 	}
 	if !p.isLiteral || !p.isStrict {
 		p.start = strings.TrimRight(p.start, "/")

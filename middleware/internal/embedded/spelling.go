@@ -34,9 +34,13 @@ const (
 // isPlainPath reports whether a path has nothing to decode or resolve. It's the fast test for almost all requests.
 func isPlainPath[T string | []byte](p T) bool {
 	for i := range len(p) {
-		followsSlash := i > 0 && p[i-1] == '/'
-		if c := p[i]; c == '%' || c == '\\' || followsSlash && (c == '/' || c == '.') {
+		switch p[i] {
+		case '%', '\\':
 			return false
+		case '/', '.':
+			if i > 0 && p[i-1] == '/' {
+				return false
+			}
 		}
 	}
 	return len(p) == 0 || p[0] == '/'
@@ -76,7 +80,7 @@ func hasDotSegment(p string) bool {
 }
 
 func isLetterOrDigit(c byte) bool {
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
+	return ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9')
 }
 
 // unescape decodes a path once, and also returns the bytes that were escaped. Like fasthttp and unlike net/url, it leaves
@@ -162,7 +166,8 @@ func (p *checkpoint) checkReading(next fiber.Handler, r *hostRoute) fiber.Handle
 		}
 
 		if mayServeFiles && !r.isSafeForFiles(host.Path()) {
-			if kind.servesFiles() { // as if there were no such file, because a later route may want the request
+			if kind.servesFiles() {
+				// Act as if there were no such file, because a later route may want the request.
 				return host.Next()
 			}
 			return p.reject(host, apicall.ErrAmbiguousPath)
