@@ -30,7 +30,8 @@ var Commands = []cli.Command{
 const checkDetails = `
 Run this as the gateway's system user, because it creates missing files and
 tables. It skips a local store that is in use and never contacts a certificate
-authority.
+authority. It fails if the gateway forwards nothing and the store would refuse
+its workers' acquires.
 `
 
 // StatusCommands is separate from [Commands] because the manual lists it with the other monitoring commands.
