@@ -7,6 +7,8 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -51,8 +53,8 @@ func (s *site) sendRaw(line, key, body string, headers ...string) *net.TCPConn {
 	if key != "" {
 		fmt.Fprintf(&head, "Authorization: Bearer %s\r\n", key)
 	}
-	for i := 0; i < len(headers); i += 2 {
-		fmt.Fprintf(&head, "%s: %s\r\n", headers[i], headers[i+1])
+	for pair := range slices.Chunk(headers, 2) {
+		fmt.Fprintf(&head, "%s: %s\r\n", pair[0], pair[1])
 	}
 
 	_, err = io.WriteString(conn, head.String()+"\r\n"+body)
@@ -127,6 +129,26 @@ func TestStreamedUploads_ReadTimeoutIsNotHiddenByBody(t *testing.T) {
 	})
 }
 
+func TestStreamedUploads_TooLargeForTheDiskGetsAWarning(t *testing.T) {
+	t.Parallel()
+	eachStreamingApp(t, "routes: {/: {buffer_body: true}}", func(t *testing.T, s *site, app *fiber.App) {
+		app.Post("/", sendOK)
+		s.url = serveApp(t, app)
+
+		conn := s.sendRaw("POST /", s.Key(auth.Grant{}), strings.Repeat("x", 8<<10), "Content-Length", fmt.Sprint(1<<60))
+		if response := readResponse(t, conn); response.StatusCode != http.StatusRequestEntityTooLarge {
+			t.Errorf("a body of 1 EiB: got status %d, want 413", response.StatusCode)
+		}
+
+		recorder := httptest.NewRecorder()
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/gateways", nil)
+		request.RemoteAddr = "127.0.0.1:1"
+		if s.Admin().ServeHTTP(recorder, request); !strings.Contains(recorder.Body.String(), "free space in TMPDIR") {
+			t.Errorf("GET /gateways: got %s, want a warning about TMPDIR", recorder.Body)
+		}
+	})
+}
+
 func TestStreamedUploads_CompleteBodiesArriveIntact(t *testing.T) {
 	t.Parallel()
 	eachStreamingApp(t, "routes: {/buffered: {buffer_body: true}}", func(t *testing.T, s *site, app *fiber.App) {
@@ -173,7 +195,7 @@ func TestStreamedUploads_BufferFailsOnceTheClientHasLeft(t *testing.T) {
 		readResponse(t, conn)
 		must(t, conn.Close())
 		testkit.Eventually(t, "the stream's permit is free", func() bool { return s.open("GET /", key, nil).StatusCode == http.StatusOK })
-		s.Close() // waits until the stream has released everything else too
+		must(t, s.Close()) // waits until the stream has released everything else too
 
 		close(resume)
 		if err := testkit.Receive(t, reads, "the stream's read"); err == nil {
