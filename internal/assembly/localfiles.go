@@ -10,7 +10,7 @@ import (
 // Only one process can have a local store or registry open. A starting gateway waits for them, because the other
 // process may be a command like "gateway check", or a gateway that is about to exit.
 const (
-	localFileWait       = 5 * time.Second // in total, for all files
+	localFileWait       = 5 * time.Second // total time limit for all files
 	localFileRetryDelay = 50 * time.Millisecond
 )
 
