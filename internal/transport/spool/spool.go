@@ -64,7 +64,7 @@ type Spool struct {
 	written atomic.Int64 // bytes in the files; lags behind blocks, which are taken in advance
 
 	lastUnusable wait.LastTime // when a body last failed with ErrUnusable
-	lastTooLarge wait.LastTime // the same for ErrTooLarge
+	lastTooLarge wait.LastTime // when a body last failed with ErrTooLarge
 }
 
 // New returns a Spool that keeps up to maxFiles temporary files in dir. It doesn't touch dir until a body needs it.
