@@ -20,6 +20,9 @@ import (
 const (
 	inProcessHost = "in-process"
 
+	// typicalResponseHeaders is enough space for the headers of a lock response.
+	typicalResponseHeaders = 12
+
 	// lastRequestsTime is how long OwnLocks.Close waits for the calls that hold no lock, such as reads.
 	lastRequestsTime = 200 * time.Millisecond
 )
@@ -151,13 +154,10 @@ func (t ownTransport) waitContext(req *http.Request) (waiting context.Context, s
 }
 
 func toHTTP(from *fasthttp.Response) *http.Response {
-	response := &http.Response{
-		StatusCode: from.StatusCode(),
-		Header:     http.Header{},
-		Body:       io.NopCloser(bytes.NewReader(bytes.Clone(from.Body()))),
-	}
+	header := make(http.Header, typicalResponseHeaders)
 	for name, value := range from.Header.All() {
-		response.Header.Add(string(name), string(value))
+		key := string(name) // already canonical
+		header[key] = append(header[key], string(value))
 	}
-	return response
+	return &http.Response{StatusCode: from.StatusCode(), Header: header, Body: io.NopCloser(bytes.NewReader(bytes.Clone(from.Body())))}
 }
