@@ -96,8 +96,7 @@ func TestReadme_MiddlewareServesAFirstLock(t *testing.T) {
 
 	script := local.Replace(commandsOf(t, guideSection(t, "embedding.md", "Your first lock")))
 	script = strings.Replace(script, "go build -o app", fmt.Sprintf("ln -s %q app", app), 1)
-	const hello = `curl -sS $LOCKS_URL/hello -H "Authorization: Bearer $LOCKS_KEY"`
-	if got := harness.RunShell(t, script+hello); !fixture.ContainsAll(got, []string{"I hold the lock\n", "Hello"}) {
+	if got := harness.RunShell(t, script); !fixture.ContainsAll(got, []string{"I hold the lock\n", "Hello"}) {
 		t.Errorf("the commands printed\n%s\nwant the output of the locked command and the guarded route", got)
 	}
 }

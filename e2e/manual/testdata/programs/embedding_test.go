@@ -3,13 +3,18 @@ package main
 import (
 	"context"
 	"crypto/rand"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/gofiber/fiber/v2/middleware/adaptor"
@@ -21,7 +26,6 @@ import (
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
-	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/gatewaytest"
 	"github.com/project-locks/gateway/stores"
@@ -82,7 +86,7 @@ type embeddingApp struct {
 // writePolicy puts the page's routes in policy.yaml, in a new working directory.
 func writePolicy(t *testing.T) {
 	t.Chdir(t.TempDir())
-	must(t, os.WriteFile("policy.yaml", []byte("routes: {/health: {auth: off}, /report: {lock: report}, /console: {auth: off}}"), 0o600))
+	must(t, os.WriteFile("policy.yaml", []byte("routes: {/login: {auth: off}, /report: {lock: report}, /console: {auth: off}}"), 0o600))
 }
 
 func startApp(t *testing.T, add func(*fiber.App, *gateway.Gateway, database)) embeddingApp {
@@ -175,4 +179,70 @@ func TestEmbedding_ConsoleIsBehindTheAppsLogin(t *testing.T) {
 	a := startApp(t, addRoutes)
 	a.wantStatus(http.StatusOK, http.MethodGet, "/console/", http.Header{"X-Operator": {"ada"}})
 	a.wantStatus(http.StatusForbidden, http.MethodGet, "/console/", nil)
+}
+
+type user struct {
+	Project uuid.UUID
+	ID      string
+}
+
+// newShop returns an app with the page's login, checkout and error handler. It runs the page's job twice.
+func newShop(t *testing.T, checkout, report func(context.Context, *locks.Lease) error) *fiber.App {
+	writePolicy(t)
+	secret, project := rand.Text()+rand.Text(), uuid.New()
+	findUser := func(name, password string) (user, bool) { return user{project, name}, password == "engine" }
+
+	config := gateway.Config{Secret: secret, PolicyFile: "policy.yaml"}
+	// fragment: embedding.md config.ErrorHandler
+	g, app := gatewaytest.New(t, config), fiber.New()
+	g.Protect(app)
+
+	// fragment: embedding.md auth.Mint
+
+	// fragment: embedding.md own.WithLock
+
+	for _, wantRan := range []bool{true, false} {
+		// fragment: embedding.md own.Every
+
+		if err != nil || run.Ran != wantRan {
+			t.Errorf("the job: got %+v and %v, want Ran to be %v", run, err, wantRan)
+		}
+	}
+	return app
+}
+
+func TestEmbedding_UserLogsInAndChecksOut(t *testing.T) {
+	var held []string
+	work := func(_ context.Context, lease *locks.Lease) error {
+		held = append(held, lease.Key())
+		return nil
+	}
+	app := newShop(t, work, work)
+
+	post := func(want int, path, form string, header http.Header) []byte {
+		t.Helper()
+		request := httptest.NewRequest(http.MethodPost, path, strings.NewReader(form))
+		request.Header = header
+		request.Header.Set("Content-Type", fiber.MIMEApplicationForm)
+		response, err := app.Test(request, -1)
+		must(t, err)
+		body, err := io.ReadAll(response.Body)
+		if err != nil || response.StatusCode != want {
+			t.Fatalf("POST %s: got %d %s and %v, want status %d", path, response.StatusCode, body, err, want)
+		}
+		return body
+	}
+
+	post(http.StatusFound, "/checkout", "", http.Header{"Accept": {"text/html,*/*;q=0.8"}})
+	if body := post(http.StatusUnauthorized, "/checkout", "", http.Header{"Accept": {"*/*"}}); !strings.Contains(string(body), `"detail"`) {
+		t.Errorf("POST /checkout without a token: got %s, want the app's format", body)
+	}
+	post(http.StatusUnauthorized, "/login", "name=ada&password=wrong", http.Header{})
+
+	var session struct{ Token string }
+	must(t, json.Unmarshal(post(http.StatusOK, "/login", "name=ada&password=engine", http.Header{}), &session))
+	post(http.StatusOK, "/checkout", "", bearer(session.Token))
+	if len(held) != 2 || held[0] != "nightly-report" || !strings.HasPrefix(held[1], "cart:") {
+		t.Errorf("got work under the locks %q, want the job and a cart", held)
+	}
 }

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"log"
+	"time"
+
+	locks "github.com/project-locks/gateway/clients/go"
+)
+
+// scheduleReport starts the report at each multiple of the interval, which for 24 hours is midnight UTC. Every copy of
+// the app does so, and only one runs it.
+func scheduleReport(stopping context.Context, client *locks.Client, interval time.Duration) {
+	for {
+		next := time.Now().Truncate(interval).Add(interval)
+		select {
+		case <-stopping.Done():
+			return
+		case <-time.After(time.Until(next)):
+			runReport(client, interval, "report of "+next.UTC().Format(time.DateTime))
+		}
+	}
+}
+
+func runReport(client *locks.Client, interval time.Duration, name string) {
+	// Don't pass the signal's context. A run that finishes during a stop would count as interrupted and be repeated.
+	run, err := client.Every(context.Background(), "report", interval, func(ctx context.Context, _ *locks.Lease) error {
+		log.Println(name, "started")
+		return pretendToWork(ctx, 2*time.Second)
+	})
+
+	switch {
+	case errors.Is(err, locks.ErrClosed):
+		log.Println(name, "left to another copy")
+	case err != nil:
+		log.Println(name, "failed:", err)
+	case !run.Ran:
+		log.Println(name, "skipped: run by", run.By)
+	}
+}
+
+// pretendToWork stands in for a database call, which stops if the lock is lost.
+func pretendToWork(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
