@@ -161,7 +161,8 @@ func (c *Checker) CatchUp(ctx context.Context) {
 		return
 	}
 
-	if isUnchecked := len(c.config.Parts.Unset) > 0 && c.missing.Load() == nil; isUnchecked || len(c.due()) > 0 {
+	isUnchecked := len(c.config.Parts.Unset) > 0 && c.missing.Load() == nil
+	if isUnchecked || len(c.due()) > 0 {
 		_ = c.sync(ctx) // the background retries report a lasting failure
 	}
 }
