@@ -121,12 +121,16 @@ func (d *listedDeployment) runScenario(fault listedFault, programs []program, on
 	for _, team := range teams {
 		team.wantJobRecorded()
 		team.lateJob = team.start(team.job.lock, "job")
+		team.latecomer = team.start(rand.Text(), "")
+		team.latecomer.proceed()
 	}
 
 	time.Sleep(time.Until(end))
 	for _, team := range teams {
 		team.wantHandover()
 		team.wantJobSkipped()
+		team.latecomer.await("holding")
+		team.wantSuccess("latecomer", team.latecomer)
 	}
 
 	if fault.repair != nil {
@@ -143,14 +147,15 @@ func (d *listedDeployment) runScenario(fault listedFault, programs []program, on
 }
 
 // team is the workers of one client. A holder, a waiter and a rival want the same lock, in that order. A job runs when
-// the fault begins, and a second worker starts the same job afterward.
+// the fault begins, and a second worker starts the same job afterward. A latecomer briefly takes a free lock during the
+// fault.
 type team struct {
 	*listedDeployment
 	name    string
 	program program
 	network *network // only for the workers' environment and log
 
-	holder, waiter, job, lateJob *worker
+	holder, waiter, job, lateJob, latecomer *worker
 
 	token int64      // fencing token of the lock's latest holder
 	rival chan int64 // receives the rival's fencing token once it has the lock
@@ -251,13 +256,17 @@ func (m *team) wantHandover() {
 	}
 }
 
-// wantNothingChanged checks that the failed gateway's late requests neither recorded the job again nor took the lock.
+// wantNothingChanged checks that the failed gateway's late requests neither recorded the job again nor took a lock.
 func (m *team) wantNothingChanged() {
 	if mark := m.get(m.mark.Key); mark != m.mark {
 		m.t.Errorf("%s: the job's mark changed from %+v to %+v, want one record of its success", m.name, m.mark, mark)
 	}
 	if lock := m.get(m.holder.lock); lock.FencingToken != m.token {
 		m.t.Errorf("%s: the lock is %+v, want the rival to keep it with the token %d", m.name, lock, m.token)
+	}
+
+	if lock := m.get(m.latecomer.lock); lock.Held {
+		m.t.Errorf("%s: the lock that the latecomer released is %+v, want it free", m.name, lock)
 	}
 
 	isChange := func(event string) bool {

@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/testkit/bolttest"
+	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/middleware/internal/requesttest"
 )
 
@@ -53,5 +55,27 @@ func TestGateways_LocalStoreRefusesAClientWithAList(t *testing.T) {
 func TestGateways_OtherStoresServeAClientWithAList(t *testing.T) {
 	if got := newFixture(t, requesttest.Released).sendWithGateways(t, http.MethodDelete, "2"); got != http.StatusNoContent {
 		t.Errorf("release with two gateways on a custom store: got status %d, want 204", got)
+	}
+}
+
+// The client has moved on to another gateway while this one was frozen, and may have released the lock there since.
+func TestGateways_AbandonedAcquireDoesNotTakeTheLock(t *testing.T) {
+	f := newFixture(t, requesttest.Released)
+	conn := requesttest.ClosableConn{Conn: requesttest.Pipe(), Socket: &requesttest.ClosableSocket{}}
+	conn.Socket.Closed.Store(true)
+
+	const body = `{"ttl_seconds":30}`
+	var c fasthttp.RequestCtx
+	c.Init2(conn, nil, false)
+	c.Request.Header.SetMethod(http.MethodPost)
+	c.Request.Header.SetRequestURI("/locks/a/lease")
+	c.Request.Header.Set("Authorization", "Bearer "+f.Key)
+	c.Request.Header.Set(protocol.HeaderLockToken, uuid.NewString())
+	c.Request.Header.Set("X-Volcano-Gateways", "2")
+	c.Request.SetBodyStream(strings.NewReader(body), len(body))
+	f.App.Handler()(&c)
+
+	if got := f.store.Commands; c.Response.StatusCode() != http.StatusConflict || len(got) != 1 || got[0].Op != lockcore.NoOp {
+		t.Errorf("acquire on a closed connection: got status %d and the commands %+v, want 409 and only a count", c.Response.StatusCode(), got)
 	}
 }

@@ -37,11 +37,14 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *request.Caller, charge ratelim
 	}
 
 	longest, _ := admission.PreferredWait(c.Context())
+
+	// The client may already be gone, for example if this gateway was frozen. If it lists other gateways, it may have
+	// taken and released the lock there. Other clients that don't wait may have closed only their half of the connection.
+	if (longest > 0 || listsGateways(c)) && admission.HasDisconnected(c.Context()) {
+		return l.refuseDisconnected(c, caller, charge)
+	}
 	if longest == 0 {
 		return l.tryOnce(c, caller, charge, command)
-	}
-	if admission.HasDisconnected(c.Context()) { // the client may already be gone, for example if this gateway was frozen
-		return l.refuseDisconnected(c, caller, charge)
 	}
 	if !request.MayWait(c.Context()) {
 		return l.Count(c.Context(), caller, charge, command)
