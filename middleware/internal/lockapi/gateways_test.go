@@ -2,7 +2,6 @@ package lockapi
 
 import (
 	"net/http"
-	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -17,19 +16,9 @@ import (
 )
 
 // sendWithGateways sends a request for the lock "a" from a client with the given X-Volcano-Gateways header.
-func (f *fixture) sendWithGateways(t *testing.T, method, count string) (status int) {
-	t.Helper()
-	req := httptest.NewRequestWithContext(t.Context(), method, "/locks/a/lease", strings.NewReader(`{"ttl_seconds":30}`))
-	req.Header.Set("Authorization", "Bearer "+f.Key)
-	req.Header.Set(protocol.HeaderLockToken, uuid.NewString())
-	req.Header.Set("X-Volcano-Gateways", count)
-
-	response, err := f.App.Test(req, -1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = response.Body.Close()
-	return response.StatusCode
+func (f *fixture) sendWithGateways(method, count string) (status int) {
+	status, _, _ = f.Response(method, "/locks/a/lease", `{"ttl_seconds":30}`, "X-Volcano-Gateways: "+count, protocol.HeaderLockToken+": "+uuid.NewString())
+	return status
 }
 
 func TestGateways_LocalStoreRefusesAClientWithAList(t *testing.T) {
@@ -41,19 +30,19 @@ func TestGateways_LocalStoreRefusesAClientWithAList(t *testing.T) {
 
 	f := newFixtureOn(t, s, NewQueues(0))
 	for _, count := range []string{"2", "10", "many"} {
-		if got := f.sendWithGateways(t, http.MethodPost, count); got != http.StatusBadRequest {
+		if got := f.sendWithGateways(http.MethodPost, count); got != http.StatusBadRequest {
 			t.Errorf("acquire with %s gateways: got status %d, want 400", count, got)
 		}
 	}
 
 	// This has another lock token, so it also shows that the refused requests didn't take the lock.
-	if got := f.sendWithGateways(t, http.MethodPost, "1"); got != http.StatusCreated {
+	if got := f.sendWithGateways(http.MethodPost, "1"); got != http.StatusCreated {
 		t.Errorf("acquire with one gateway: got status %d, want 201", got)
 	}
 }
 
 func TestGateways_OtherStoresServeAClientWithAList(t *testing.T) {
-	if got := newFixture(t, requesttest.Released).sendWithGateways(t, http.MethodDelete, "2"); got != http.StatusNoContent {
+	if got := newFixture(t, requesttest.Released).sendWithGateways(http.MethodDelete, "2"); got != http.StatusNoContent {
 		t.Errorf("release with two gateways on a custom store: got status %d, want 204", got)
 	}
 }
@@ -73,7 +62,8 @@ func TestGateways_AbandonedAcquireDoesNotTakeTheLock(t *testing.T) {
 	c.Request.Header.Set(protocol.HeaderLockToken, uuid.NewString())
 	c.Request.Header.Set("X-Volcano-Gateways", "2")
 	c.Request.SetBodyStream(strings.NewReader(body), len(body))
-	f.App.Handler()(&c)
+	f.App.Handler() // builds the routing tree
+	f.App.Server().Handler(&c)
 
 	if got := f.store.Commands; c.Response.StatusCode() != http.StatusConflict || len(got) != 1 || got[0].Op != lockcore.NoOp {
 		t.Errorf("acquire on a closed connection: got status %d and the commands %+v, want 409 and only a count", c.Response.StatusCode(), got)
