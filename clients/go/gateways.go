@@ -53,7 +53,7 @@ func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 
 		var err error
 		if isLast := n == len(urls)-1; isLast {
-			err = one.sendPrepared(ctx, r.prepared(), result) // with the usual timeout, so that slow gateways still work
+			err = one.sendPrepared(ctx, r.prepared(), result) // keep the usual timeout, so that slow gateways still work
 		} else {
 			err = one.sendImpatiently(ctx, r.prepared(), result)
 		}
@@ -69,7 +69,7 @@ func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 		}
 
 		failures = append(failures, failure{index, hostOf(one.url), err})
-		if ctx.Err() != nil || r.mayMoveOn != nil && !r.mayMoveOn() {
+		if ctx.Err() != nil || (r.mayMoveOn != nil && !r.mayMoveOn()) {
 			break
 		}
 	}

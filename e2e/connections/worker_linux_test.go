@@ -95,7 +95,7 @@ func build(t *testing.T, root string, args ...string) string {
 	return path
 }
 
-func (p program) name() string { return clientNames[bits.TrailingZeros(uint(p.client))] } //nolint:gosec // one of four bits
+func (p program) name() string { return clientNames[bits.TrailingZeros(uint(p.client))] }
 
 func (p program) takesPartIn(s scenario) bool {
 	return s.except&p.client == 0 && (p.followsProxy || !s.viaProxy)
