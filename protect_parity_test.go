@@ -59,7 +59,7 @@ func addAPI(app *fiber.App) {
 		c.Set("X-Cost", cmp.Or(c.Get("X-Cost"), c.Query("cost", "1")))
 		seen := fiber.Map{"tokens": 7}
 		for name, values := range c.GetReqHeaders() {
-			if strings.Contains(strings.ToLower(name), "volcano") && name != "X-Volcano-Via" {
+			if strings.Contains(strings.ToLower(name), "volcano") && name != "X-Volcano-Via" && name != "X-Volcano-Counted" {
 				seen[name] = values
 			}
 		}

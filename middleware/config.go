@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/policy/costrule"
 	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/internal/quota/reservations"
+	"github.com/project-locks/gateway/internal/quota/stamp"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/setup/inuse"
@@ -49,6 +50,7 @@ type Config struct {
 	Tracker        *reservations.Tracker
 	QuotaCounter   func() ratestore.QuotaCounter
 	Usage          *usage.Meter
+	Stamps         *stamp.Signer
 
 	// Reporting.
 	Audit   *Audit

@@ -29,6 +29,9 @@ const HeaderRequestID = "X-Volcano-Request-Id"
 // HeaderFence names the lock that a forwarded request depends on: <lock key>=<fencing token>.
 const HeaderFence = "X-Volcano-Fence"
 
+// HeaderCounted tells an app what the gateway in front of it has counted; see package stamp.
+const HeaderCounted = "X-Volcano-Counted"
+
 // Headers for scheduled jobs.
 const (
 	HeaderJob         = "X-Volcano-Job"

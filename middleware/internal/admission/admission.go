@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/quota"
 	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/internal/quota/reservations"
+	"github.com/project-locks/gateway/internal/quota/stamp"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/setup/inuse"
@@ -50,6 +51,7 @@ type Admission struct {
 	QuotaCounter func() ratestore.QuotaCounter
 
 	Usage    *usage.Meter       // if nil, usage isn't recorded and daily and monthly quotas aren't enforced
+	Stamps   *stamp.Signer      // issues and accepts stamps; nil if usage isn't shared
 	Registry *registry.Registry // the customer registry; if nil, API keys from the registry are refused
 	Traffic  *traffic.Monitor   // detects failing routes and locked-out customers; may be nil
 	InUse    *inuse.Checker     // reports a missing audit history or registry; may be nil

@@ -64,6 +64,11 @@ func (a *Admission) applyLimits(c *fasthttp.RequestCtx, r *request.Record, calle
 	if hasRequestQuota := caller.Policy.RequestsPerDay > 0 || caller.Policy.RequestsPerMonth > 0; hasRequestQuota && a.QuotaCounter != nil {
 		request.QuotaCounter = a.QuotaCounter()
 	}
+	if r.IsGuarded {
+		request.Counted = a.countedInFront(c, r, caller.Project)
+	} else {
+		request.Tally = &r.Tally
+	}
 	request.Store = counter
 	request.MustCount = caller.Policy.WhenUnavailable == policy.Refuse || a.readsWithCount(r)
 	result, err := a.limiter.Admit(&request)

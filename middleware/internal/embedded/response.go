@@ -27,7 +27,9 @@ func (g *guardedRequest) charge() {
 	seen := pricing.Response{Status: g.request.Response.StatusCode(), IsHead: g.request.IsHead()}
 	seen.Numbers = g.reportedCost(seen.Status)
 	charge := g.price.ChargeFor(g.record, seen)
-	g.record.Stream.Estimate = charge.Estimated
+	if !g.record.Tally.IsPriced { // otherwise the gateway in front bills the response
+		g.record.Stream.Estimate = charge.Estimated
+	}
 	g.record.Charge(charge.Credits)
 }
 

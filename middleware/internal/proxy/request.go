@@ -44,7 +44,9 @@ func (x *exchange) appendHead(b []byte) []byte {
 	settings, header := &x.proxy.settings, &x.client.Request.Header
 	b = append(b, x.record.Method...)
 	b = append(b, ' ')
+	targetStart := len(b)
 	b = x.route.AppendTarget(b, header.RequestURI())
+	target := b[targetStart:]
 	b = append(b, " HTTP/1.1\r\n"...)
 
 	host := header.Host()
@@ -57,6 +59,7 @@ func (x *exchange) appendHead(b []byte) []byte {
 	b = x.appendClientHeaders(b)
 	b = x.appendForwarded(b)
 	b = apicall.AppendIdentity(x.record, b, x.route.sendsPlan)
+	b = x.proxy.admission.AppendStamp(b, x.record, target)
 	b = x.appendSecret(b)
 	b = x.appendRequestID(b)
 	b = x.appendVia(b)

@@ -32,7 +32,7 @@ var errManyLines = &Problem{
 
 // Headers records which headers of interest to the gateway are present in a request. Most requests have few of them, so
 // this avoids needless lookups.
-type Headers struct{ RequestID, Authorization, Connection, Upgrade, Fence bool }
+type Headers struct{ RequestID, Authorization, Connection, Upgrade, Fence, Stamp bool }
 
 // IsHeader reports whether name equals header, ignoring case.
 func IsHeader(name []byte, header string) bool {
@@ -101,6 +101,8 @@ func InspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 			has.Upgrade = true
 		case IsHeader(name, protocol.HeaderFence):
 			has.Fence = true
+		case IsHeader(name, protocol.HeaderCounted):
+			has.Stamp = true
 		}
 	}
 

@@ -22,6 +22,7 @@ import (
 	"github.com/project-locks/gateway/internal/protocol/mark"
 	"github.com/project-locks/gateway/internal/protocol/slots"
 	"github.com/project-locks/gateway/internal/quota"
+	"github.com/project-locks/gateway/internal/quota/stamp"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -93,6 +94,7 @@ type Record struct {
 	Terms      quota.Terms   // cost and limits from the request's route
 	FenceCheck *Fence        // the fence being checked; nil if the request has none
 	Account    quota.Account // account that usage is charged to; set once the request is admitted or authorized for locks
+	Tally      stamp.Tally   // what the proxy has counted; in an app, what a gateway in front of it has
 
 	// Forwarding.
 	queueTime    time.Duration // time a forwarded request waited for an upstream slot
@@ -289,7 +291,7 @@ func (r *Record) Close() error {
 		r.Stream.metrics.CountEstimate(r.Route, r.Stream.Estimate)
 	}
 
-	*r = Record{}
+	*r = Record{Tally: stamp.Tally{Counts: r.Tally.Counts[:0]}} // saves an allocation
 	recordPool.Put(r)
 	return nil
 }

@@ -1,0 +1,92 @@
+package quota
+
+import (
+	"encoding/binary"
+	"hash/fnv"
+	"slices"
+
+	"github.com/project-locks/gateway/internal/policy/limitdef"
+	"github.com/project-locks/gateway/internal/quota/stamp"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// This file keeps a request from being counted twice if it passes a gateway and then an app; see package stamp.
+
+var burstID = (&limit{Limit: burst}).id()
+
+// id identifies the limit's counter within a project, whatever number a policy allows.
+func (l *limit) id() uint32 {
+	kind := []byte{byte(l.Owner), byte(l.Unit), byte(l.Kind), 0}
+	if l.scopeIsGroup {
+		kind[len(kind)-1] = 1
+	}
+
+	hash := fnv.New32a()
+	_, _ = hash.Write(kind)
+	_, _ = hash.Write(binary.AppendVarint(make([]byte, 0, binary.MaxVarintLen64), int64(l.Period)))
+	_, _ = hash.Write([]byte(l.scope))
+	return hash.Sum32()
+}
+
+// isTallied reports whether an app can skip the limit. Each process has its own per-IP counters, and a free request
+// takes nothing from a limit on credits.
+func (l *limit) isTallied() bool { return l.Owner != limitdef.Address && l.need > 0 }
+
+// writeTally fills in k.Tally for an admitted request.
+func (k *check) writeTally(all limits) {
+	t := k.Tally
+	t.Project = k.Caller.Project
+	t.IsBilled = k.Meter != nil && !k.Terms.Unbilled
+	t.IsPriced = t.IsBilled && k.Terms.Cost > 0
+
+	t.Counts = t.Counts[:0]
+	for i := range all {
+		if l := &all[i]; l.isTallied() {
+			// Cap the count, so that an app with the same limit never refuses what this gateway has admitted.
+			t.Counts = append(t.Counts, stamp.Count{Limit: l.id(), Used: min(l.used, l.allowed)})
+		}
+	}
+	if k.hasBurst() {
+		t.Counts = append(t.Counts, stamp.Count{Limit: burstID, Used: k.Policy.Burst})
+	}
+}
+
+// skipCounted removes the limits and the usage that k.Counted covers. An app that allows less than the gateway on the
+// same counter can't count again, so it judges the request by the gateway's count.
+func (k *check) skipCounted(all limits) (remaining limits, err error) {
+	k.account.isBilledElsewhere = k.Counted.IsBilled
+	k.account.isPricedElsewhere = k.Counted.IsPriced
+
+	size, hasBurst := k.Counted.Used(burstID)
+	k.skipsBurst = hasBurst && size <= k.Policy.Burst
+
+	remaining = slices.DeleteFunc(all, func(l limit) bool {
+		used, isCounted := k.Counted.Used(l.id())
+		if !isCounted || !l.isTallied() {
+			return false
+		}
+		if used > l.allowed && err == nil {
+			err = k.refuseByTally(l, used)
+		}
+		return true
+	})
+	return remaining, err
+}
+
+// refuseByTally returns the refusal for a limit that the request exceeds. used includes the request.
+func (k *check) refuseByTally(l limit, used int64) *Refusal {
+	switch {
+	case l.IsLevel():
+		l.setLevel(float64(used-l.need), false)
+		return &Refusal{by: l}
+	case isQuota(l):
+		balance := k.Meter.Balance(k.Caller.Project, k.Policy.BillingDay)
+		l.setBalance(&balance, k.Time)
+	default:
+		l.window = windowUntil(ratelimit.Limit{Period: l.Period}.End(k.Time), l.Period, k.Time)
+	}
+
+	l.isKnown = true
+	l.used = min(used-l.need, l.allowed)
+	return &Refusal{by: l}
+}
