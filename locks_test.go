@@ -278,3 +278,32 @@ func TestClose_CancelsOverdueWorkAndReleasesOnlyWhatReturned(t *testing.T) {
 	close(stuck.finished)
 	must(t, testkit.Receive(t, stuckResult, "the work to return"))
 }
+
+func TestClose_CancelsAHandlersWorkOnceTheAppsTimeoutIsOver(t *testing.T) {
+	t.Parallel()
+	start := restartable(t, "GATEWAY_SHUTDOWN_TIMEOUT=10m")
+	s, app := start(), newApp(fiber.Config{})
+	s.Protect(app)
+	app.Get("/", func(c *fiber.Ctx) error {
+		return s.Locks(s.Project).WithLock(c.UserContext(), "cart", func(ctx context.Context, _ *locks.Lease) error {
+			<-ctx.Done()
+			return c.SendString(context.Cause(ctx).Error())
+		}, locks.TTL(time.Hour))
+	})
+	s.url = serveApp(t, app)
+
+	response := make(chan string, 1)
+	go func() { response <- s.want(http.StatusOK, "GET /", s.Key(auth.Grant{})) }()
+	testkit.Eventually(t, "the handler holds its lock", func() bool { return lockOf(t, s.Locks(s.Project), "cart").Held })
+
+	stopped := inBackground(func() error { return app.ShutdownWithTimeout(time.Millisecond) })
+	if got := testkit.Receive(t, response, "the handler to be canceled"); got != locks.ErrClosed.Error() {
+		t.Errorf("the work's context: got the cause %q, want ErrClosed", got)
+	}
+	if err := testkit.Receive(t, stopped, "the app to stop"); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("ShutdownWithTimeout: got %v, want a timeout", err)
+	}
+	if lockOf(t, start().Locks(s.Project), "cart").Held {
+		t.Error("the handler's lock is still held after a restart, want it released")
+	}
+}
