@@ -7,4 +7,7 @@
 // An app can change a request's path, and Fiber can skip middleware. The code in paths.go and gaps.go keeps a
 // request from bypassing a checkpoint in either case. spelling.go refuses the paths that could bypass a guard that the
 // app has wrapped, and hazards.go refuses to work in an app that would leak data anyway.
+//
+// [OwnLocks] connects the app's own lock clients to the endpoints in memory. refusals.go lets the app write the response
+// to a refused request.
 package embedded
