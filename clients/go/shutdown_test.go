@@ -135,7 +135,9 @@ func TestShutdown_KeepsLockOfRunningWork(t *testing.T) {
 		time.Sleep(30 * time.Minute)
 		wantHeld(t, client, true)
 
-		<-work
+		if err := <-work; err != nil {
+			t.Errorf("the work: got %v, want nil", err)
+		}
 		wantHeld(t, client, false)
 	})
 }

@@ -105,10 +105,10 @@ func (a *appCopy) stop() {
 	a.WantSuccess()
 }
 
-var reportStart = regexp.MustCompile(`(report of \S+ \S+) started`)
+var reportStart = regexp.MustCompile(`report started (due=\S+)\n`)
 
-// awaitNextReport returns as soon as one of two copies has started a report.
-func awaitNextReport(t *testing.T, a, b *appCopy) (report string, runner, standby *appCopy) {
+// awaitNextReport returns as soon as one of two copies has started a report. due identifies that report in the logs.
+func awaitNextReport(t *testing.T, a, b *appCopy) (due string, runner, standby *appCopy) {
 	t.Helper()
 	seen := map[*appCopy]int{a: len(a.Out.String()), b: len(b.Out.String())}
 	testkit.Eventually(t, "a copy starts the report", func() bool {
@@ -116,11 +116,11 @@ func awaitNextReport(t *testing.T, a, b *appCopy) (report string, runner, standb
 		a, b = b, a
 		match := reportStart.FindStringSubmatch(runner.Out.String()[seen[runner]:])
 		if match != nil {
-			report = match[1]
+			due = match[1]
 		}
 		return match != nil
 	})
-	return report, runner, standby
+	return due, runner, standby
 }
 
 func TestExample_EmbeddedStopRepeatsNoJobAndLeavesNoLock(t *testing.T) {
@@ -146,15 +146,15 @@ func TestExample_EmbeddedStopRepeatsNoJobAndLeavesNoLock(t *testing.T) {
 	}
 	testkit.Eventually(t, "both copies serve checkouts", func() bool { return first.checkouts.Load() > 0 && second.checkouts.Load() > 0 })
 
-	report, runner, standby := awaitNextReport(t, first, second)
+	due, runner, standby := awaitNextReport(t, first, second)
 	runner.stop()
 	before := standby.checkouts.Load()
 	testkit.Eventually(t, "the other copy keeps serving checkouts", func() bool { return standby.checkouts.Load() > before })
 	stopTraffic()
 
-	standby.UntilPrinted(report, 1)
-	if out := standby.Out.String(); !strings.Contains(out, report+" skipped") {
-		t.Errorf("the other copy printed %q, want the %s skipped", regexp.MustCompile(report+".*").FindString(out), report)
+	standby.UntilPrinted(due, 1)
+	if out := standby.Out.String(); !strings.Contains(out, "report skipped "+due) {
+		t.Errorf("the other copy printed %q, want the report skipped", regexp.MustCompile(".*"+due+".*").FindString(out))
 	}
 	for _, project := range []string{cartsProject, jobsProject} {
 		for _, lock := range locksOf(t, standby, secret, project) {

@@ -3,7 +3,7 @@ package main
 import (
 	"context"
 	"errors"
-	"log"
+	"log/slog"
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
@@ -18,25 +18,25 @@ func scheduleReport(stopping context.Context, client *locks.Client, interval tim
 		case <-stopping.Done():
 			return
 		case <-time.After(time.Until(next)):
-			runReport(client, interval, "report of "+next.UTC().Format(time.DateTime))
+			runReport(client, interval, slog.With("due", next.UTC()))
 		}
 	}
 }
 
-func runReport(client *locks.Client, interval time.Duration, name string) {
+func runReport(client *locks.Client, interval time.Duration, log *slog.Logger) {
 	// Don't pass the signal's context. A run that finishes during a stop would count as interrupted and be repeated.
 	run, err := client.Every(context.Background(), "report", interval, func(ctx context.Context, _ *locks.Lease) error {
-		log.Println(name, "started")
+		log.Info("report started")
 		return pretendToWork(ctx, 2*time.Second)
 	})
 
 	switch {
 	case errors.Is(err, locks.ErrClosed):
-		log.Println(name, "left to another copy")
+		log.Info("report left to another copy")
 	case err != nil:
-		log.Println(name, "failed:", err)
+		log.Error("report failed", "error", err)
 	case !run.Ran:
-		log.Println(name, "skipped: run by", run.By)
+		log.Info("report skipped", "run_by", run.By)
 	}
 }
 
