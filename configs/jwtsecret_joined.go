@@ -21,39 +21,33 @@ func (v *validator) keepJoined(last keyVersion, data []byte, inFile []Secret) (s
 	missing := slices.DeleteFunc(slices.Clone(before), func(secret string) bool { return slices.Contains(texts, secret) })
 
 	joined = map[string]bool{}
-	for _, line := range secretLines(data) {
-		position := slices.Index(texts, line.literal) // -1 for a comment
-		wasIntact := slices.Contains(before, line.literal) && !last.joined[line.literal]
+	for _, line := range secretLines(input.Text(data)) {
+		position := slices.Index(texts, line.text) // -1 for a comment
+		wasIntact := slices.Contains(before, line.text) && !last.joined[line.text]
 		if position < 0 || wasIntact {
 			continue
 		}
 
-		if kept := leadingSecrets(line.literal, missing); len(kept) > 0 {
+		if kept := leadingSecrets(line.text, missing); len(kept) > 0 {
 			// The first secret in the list signs keys. Insert the old secret before the joined line so that the signing
 			// secret doesn't change.
 			texts = slices.Insert(texts, position, kept...)
-			joined[line.literal] = true
+			joined[line.text] = true
 			v.warn(line.location(), badsecret.Joined)
 		}
 	}
 	return distinctSecrets(texts), joined
 }
 
-// leadingSecrets finds the secrets in missing that line starts with, and returns their literal and cleaned forms. A
-// secret counts only if the rest of the line is long enough to be another secret.
-func leadingSecrets(line string, missing []string) (forms []string) {
+// leadingSecrets returns the secrets in missing that line starts with. A secret counts only if the rest of the line is
+// long enough to be another secret.
+func leadingSecrets(line string, missing []string) (leading []string) {
 	for _, secret := range missing {
-		rest, begins := strings.CutPrefix(line, secret)
-		if !begins || len(rest) < auth.MinSecretBytes {
-			continue
-		}
-
-		forms = append(forms, secret)
-		if clean := input.Clean(secret); slices.Contains(missing, clean) {
-			forms = append(forms, clean)
+		if rest, begins := strings.CutPrefix(line, secret); begins && len(rest) >= auth.MinSecretBytes {
+			leading = append(leading, secret)
 		}
 	}
-	return forms
+	return leading
 }
 
 func textsOf(secrets []Secret) (texts []string) {

@@ -101,8 +101,7 @@ func TestFollowKeys_KeepsOldSecretWhenNewOneIsAppendedToSameLine(t *testing.T) {
 	}{
 		"appended":               {[]string{"A", "AB\n"}, "A AB", 1},
 		"appended twice":         {[]string{"A", "AB", "ABC"}, "A AB ABC", 1},
-		"with quotes":            {[]string{"'A'", "'A'B"}, "'A' A 'A'B", 1},
-		"with a byte order mark": {[]string{"\ufeffA", "\ufeffAB"}, "\ufeffA A \ufeffAB AB", 1},
+		"with a byte order mark": {[]string{"\ufeffA", "\ufeffAB"}, "A AB", 1},
 		"another one is removed": {[]string{"C\nA", "AB"}, "A AB", 1},
 		"a later change":         {[]string{"A", "AB", "C\nAB"}, "C A AB", 1},
 		"after a refused file":   {[]string{"A", "s", "AB"}, "A AB", 1},

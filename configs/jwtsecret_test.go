@@ -18,8 +18,7 @@ func secretFile(t *testing.T, text string) map[string]string {
 	return map[string]string{"GATEWAY_JWT_SECRET_FILE": file(t, "secret", text)}
 }
 
-func TestSecretFile_HandlesCommentsQuotesAndWhitespace(t *testing.T) {
-	const binary = "#\x9c \r\xfe\x80\x81\x82\x83\x84\x85\x86\x87" + random
+func TestSecretFile_SkipsCommentsAndTrimsLines(t *testing.T) {
 	for _, test := range []struct {
 		text, warning string
 		want          []string
@@ -34,13 +33,9 @@ func TestSecretFile_HandlesCommentsQuotesAndWhitespace(t *testing.T) {
 		{strings.Repeat("-", 40) + "\n" + random, "", []string{random}},
 		{"/* Managed by the deploy tool, do not edit */\n" + random, "", []string{random}},
 		{"JWT_SECRET=" + random, "looks like an assignment", []string{"JWT_SECRET=" + random}},
-		{binary, "", []string{binary}},
-		{"# binary\n\xff\xfe" + random, "", []string{"\xff\xfe" + random}},
-		{"\ufeff" + random + "\r\n", "line 1: the secret has", []string{"\ufeff" + random, random}},
-		{"# new\n'" + random + "' \n", "line 2: the secret has", []string{"'" + random + "' ", random}},
-		{random + " # since July", "also accepts keys signed with the clean secret", []string{random + " # since July", random}},
-		{random + "\n " + random, "line 2", []string{random, " " + random}},
-		{"abc " + header, "too short without", []string{"abc " + header}},
+		{"\ufeff" + random + "\r\n", "", []string{random}},
+		{random + "\u00a0\n\t" + random + " ", "", []string{random}},
+		{"pass phrase with spaces, äöü and a#mark", "", []string{"pass phrase with spaces, äöü and a#mark"}},
 	} {
 		if got := secretTexts(accept(t, secretFile(t, test.text), test.warning)); !slices.Equal(got, test.want) {
 			t.Errorf("file %q: got secrets %q, want %q", test.text, got, test.want)
@@ -57,42 +52,46 @@ func TestSecretFile_ErrorsExplainTheCause(t *testing.T) {
 		strings.Repeat("#", 40):              "only comments",
 		`"" ` + header:                       "line 1: the secret is empty",
 		"${SECRET}":                          "not expanded",
-		random + "\n" + wide[2:]:             "mixes UTF-8 and UTF-16",
-		wide[2:]:                             "UTF-16 without a byte order mark",
+		random + "\n" + wide[2:]:             "line 2: the secret isn't text (byte 0x00",
+		wide[2:]:                             "UTF-16",
+		wide + "\nnew" + random + "\n":       "mixes UTF-8 and UTF-16",
 		"\xff\xfe\x00\x00" + strings.Repeat("a\x00\x00\x00", 40): "UTF-32",
-		"\xff\xfe" + random:          "the rest looks binary",
-		"\xfe\xff" + random + "\n":   "the rest looks binary",
-		random + "\x1a":              "Ctrl-Z",
-		strings.Repeat(random, 2000): "larger than 64 KiB",
+		"\xff\xfe" + random:           "mixes UTF-8 and UTF-16",
+		"\x9c\x80" + random:           "line 1: the secret isn't text (byte 0x9C",
+		"# binary\n\xff\xfe" + random: "line 2: the secret isn't text",
+		random + "\x1a":               "control character U+001A",
+		"# new\n'" + random + "' \n":  "line 2: the secret is in quotes",
+		"“" + random + "”":            "in quotes",
+		random + " # since July":      "line 1: a comment follows the secret",
+		"\ufeff" + random[:30]:        "only 30 bytes",
+		strings.Repeat(random, 2000):  "larger than 64 KiB",
 	} {
 		refuse(t, secretFile(t, text), want)
 	}
 }
 
-func TestSecretFile_ReadsEveryTextEncoding(t *testing.T) {
-	for name, text := range testkit.SavedForms(header + "\n" + random + "\n") {
-		s, err := Load(secretFile(t, text))
-		if err != nil {
-			t.Fatalf("file saved as %s: %v", name, err)
+func TestSecretFile_GivesTheSameSecretsInEveryTextEncoding(t *testing.T) {
+	for text, want := range map[string][]string{
+		random:        {random},
+		random + "\n": {random},
+		header + "\n" + random + "\n\n" + random + "ü": {random, random + "ü"},
+	} {
+		for name, saved := range testkit.SavedForms(text) {
+			if got := secretTexts(accept(t, secretFile(t, saved), "")); !slices.Equal(got, want) {
+				t.Errorf("%q saved as %s: got secrets %q, want %q", text, name, got, want)
+			}
 		}
-
-		secrets := secretTexts(s)
-		isGuessable := func(secret string) bool { return !strings.Contains(strings.ReplaceAll(secret, "\x00", ""), random) }
-		if !slices.Contains(secrets, random) || slices.ContainsFunc(secrets, isGuessable) {
-			t.Errorf("file saved as %s: got secrets %q, want the real secret and no guessable ones", name, secrets)
-		}
-	}
-	notepad := testkit.SavedForms(random)["UTF-16LE"]
-	if got := secretTexts(accept(t, secretFile(t, notepad), "UTF-8")); !slices.Equal(got, []string{notepad, random}) {
-		t.Errorf("UTF-16 file: got secrets %q, want the raw bytes (used for signing), then the decoded secret", got)
 	}
 }
 
-func TestSecretVariable_HandlesQuotesAndComments(t *testing.T) {
-	const quoted = `"` + random + `"`
-	if got := secretTexts(accept(t, environ("GATEWAY_JWT_SECRET", quoted+"\r"), "has quotes")); !slices.Equal(got, []string{quoted, random}) {
-		t.Errorf("quoted variable: got secrets %q, want the quoted form, then the unquoted one", got)
+func TestSecretVariable_FollowsTheRulesForALine(t *testing.T) {
+	if got := secretTexts(accept(t, environ("GATEWAY_JWT_SECRET", "\ufeff"+random+" \r"), "")); !slices.Equal(got, []string{random}) {
+		t.Errorf("padded variable: got secrets %q, want only %q", got, random)
 	}
+	refuse(t, environ("GATEWAY_JWT_SECRET", `"`+random+`"`), "in quotes")
+	refuse(t, environ("GATEWAY_JWT_SECRET", random+" # since July"), "a comment follows")
+	refuse(t, environ("GATEWAY_JWT_SECRET", random+"\x9c"), "isn't text")
+
 	accept(t, environ("GATEWAY_JWT_SECRET", "#"+random), "")
 	accept(t, environ("GATEWAY_JWT_SECRET", `""`, "GATEWAY_JWT_SECRET_FILE", file(t, "secret", random)), "")
 	refuse(t, environ("GATEWAY_JWT_SECRET", " "+header), "GATEWAY_JWT_SECRET: missing")

@@ -21,15 +21,6 @@ func TestText_ReadsEveryTextEncoding(t *testing.T) {
 	}
 }
 
-func TestText_KeepsBinaryData(t *testing.T) {
-	for _, start := range []string{"a\x00", "a\r"} {
-		data := start + strings.Repeat("\x9c", 30)
-		if got := Text([]byte(data)); string(got) != data {
-			t.Errorf("Text(%q) = %q, want it unchanged", data, got)
-		}
-	}
-}
-
 func TestCheckText(t *testing.T) {
 	for text, want := range map[string]string{
 		"a\n\tü\ufffd\n":    "0 <nil>",
