@@ -90,6 +90,7 @@ func record(t *testing.T, program string, s store) files {
 	r.forwardInLoop()
 	r.loseResponse()
 	r.failToConnect()
+	r.floodWithErrors()
 	r.stallDownload() // takes long enough for the gateway to write all usage so far
 
 	if s.markUsage != nil {

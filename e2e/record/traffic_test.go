@@ -3,6 +3,7 @@ package record
 import (
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -108,6 +109,16 @@ func (r *recording) failToConnect() {
 	testkit.Eventually(r.t, "the audit log names the connection failure", func() bool {
 		return strings.Contains(r.g.Stdout.String(), "(the port doesn't use TLS)")
 	})
+}
+
+// floodWithErrors covers a project's errors and refusals beyond 300 a minute, which the history stores apart.
+func (r *recording) floodWithErrors() {
+	c := r.worker(syncer)
+	testkit.AvoidEndOf(time.Minute, 10*time.Second)
+	for range 301 {
+		r.send(c, harness.Get("/fail"), http.StatusInternalServerError)
+	}
+	r.send(c, harness.Get("/locks/not%20a%20name"), http.StatusBadRequest)
 }
 
 // stallDownload waits until the send timeout ends a download, which takes 30 seconds.

@@ -2,11 +2,13 @@ package auditlog
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/records/logqueue"
 )
 
@@ -25,6 +27,9 @@ type recentEntries struct {
 	added int64                   // number of entries added since the start
 	count int
 	bytes int
+
+	failures      history.FailureCounter
+	droppedExcess map[audit.Class]time.Time // end time of the latest excess failure that was dropped
 }
 
 // tier holds the entries of one priority.
@@ -41,15 +46,18 @@ type numberedEntry struct {
 }
 
 func newRecentEntries(entries, bytes int) *recentEntries {
-	return &recentEntries{maxEntries: entries, maxBytes: bytes}
+	return &recentEntries{maxEntries: entries, maxBytes: bytes, droppedExcess: map[audit.Class]time.Time{}}
 }
 
 // add appends an entry, evicting others if necessary.
 func (r *recentEntries) add(e *audit.Entry) {
-	own := &r.tiers[priorityOf(e.Class())]
-
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
+	own := &r.tiers[priorityOf(e.Class())]
+	if r.failures.Count(e) {
+		own = &r.tiers[logqueue.Low]
+	}
 	for r.count > 0 && (r.count == r.maxEntries || r.bytes+len(e.Line) > r.maxBytes) {
 		r.evictOldest(r.tierToShrink())
 	}
@@ -62,7 +70,7 @@ func (r *recentEntries) add(e *audit.Entry) {
 }
 
 // tierToShrink returns the tier that has to give up an entry. Ownership changes keep up to three quarters of the space,
-// and routine successes keep a quarter of the rest.
+// and routine successes and excess failures keep a quarter of the rest.
 func (r *recentEntries) tierToShrink() *tier {
 	low, normal, high := r.shareOf(logqueue.Low), r.shareOf(logqueue.Normal), r.shareOf(logqueue.High)
 	switch {
@@ -85,6 +93,9 @@ func (r *recentEntries) evictOldest(t *tier) {
 	t.entries[0].entry = nil // lets the garbage collector free the entry
 	t.entries = t.entries[1:]
 	t.dropped = oldest.End()
+	if class := oldest.Class(); t != &r.tiers[priorityOf(class)] {
+		r.droppedExcess[class] = t.dropped
+	}
 
 	t.bytes -= len(oldest.Line)
 	r.count--
@@ -110,9 +121,9 @@ func (r *recentEntries) removed() map[audit.Class]time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	removed := map[audit.Class]time.Time{}
+	removed := maps.Clone(r.droppedExcess)
 	for _, kind := range classNames {
-		if last := r.tiers[priorityOf(kind.class)].dropped; !last.IsZero() {
+		if last := r.tiers[priorityOf(kind.class)].dropped; last.After(removed[kind.class]) {
 			removed[kind.class] = last
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
@@ -51,5 +52,24 @@ func TestRecent_EvictsSuccessesFirstAndOwnershipLast(t *testing.T) {
 		if !maps.EqualFunc(got, c.want, isClose) {
 			t.Errorf("%s: kept %v, want about %v", name, got, c.want)
 		}
+	}
+}
+
+func TestRecent_KeepsOtherProjectsErrorsDuringAFlood(t *testing.T) {
+	now := time.Now()
+	other := historytest.Failures(audit.Forwarded, "other", now, 1)
+	flood := historytest.Failures(audit.Forwarded, "flooder", now, 1000)
+
+	r := newRecentEntries(500, recentBytes)
+	for _, e := range slices.Concat(other, flood) {
+		r.add(e)
+	}
+
+	kept := r.snapshot()
+	if !slices.Contains(kept, other[0]) || !slices.Contains(kept, flood[len(flood)-1]) {
+		t.Error("after one project's 1,000 errors, want both its latest error and another project's earlier one")
+	}
+	if removed := r.removed(); removed[audit.Forwarded].IsZero() {
+		t.Errorf("got the removals %v, want them to include the flood's errors", removed)
 	}
 }

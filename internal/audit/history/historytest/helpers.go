@@ -55,6 +55,20 @@ func Entries(class audit.Class, n int) []*audit.Entry {
 	return entries
 }
 
+// Failures returns n entries for a project's failed requests. The class is audit.Forwarded or audit.Unchanged.
+func Failures(class audit.Class, project string, at time.Time, n int) []*audit.Entry {
+	entries := make([]*audit.Entry, n)
+	for i := range entries {
+		e := Event(class, at)
+		e.ProjectID = project
+		if class == audit.Forwarded {
+			e.Status = http.StatusBadGateway
+		}
+		entries[i] = audit.NewEntry(e)
+	}
+	return entries
+}
+
 // Open opens a history that is closed when the test ends.
 func Open(t testing.TB, keeper audit.Keeper, r audit.Retention) audit.History {
 	t.Helper()

@@ -4,6 +4,7 @@ package historytest
 import (
 	"bytes"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,6 +31,7 @@ func Run(t *testing.T, keeper audit.Keeper) {
 		"removes old events":                   removesOld,
 		"keeps changes of ownership longest":   keepsOwnership,
 		"removes successful requests first":    removesSuccessesFirst,
+		"removes excess errors first":          removesExcessFirst,
 		"knows what was removed early":         knowsRemovals,
 		"can be checked without a loss":        checksWithoutRemoving,
 		"reports an error when it can't read":  failsWhenClosed,
@@ -215,6 +217,35 @@ func removesSuccessesFirst(t *testing.T, keeper audit.Keeper) {
 	}
 	if Has(t, h, flood[0]) || !Has(t, h, flood[len(flood)-1]) {
 		t.Error("a flood of successes must push out its own oldest events, and keep its latest")
+	}
+}
+
+func removesExcessFirst(t *testing.T, keeper audit.Keeper) {
+	h := open(t, keeper, audit.Retention{Size: 512 << 10})
+	now := time.Now()
+	other := uuid.NewString()
+	others := slices.Concat(Failures(audit.Forwarded, other, now, 5), Failures(audit.Unchanged, other, now, 5))
+	Append(t, h, others...)
+	flood := slices.Concat(Failures(audit.Forwarded, Project, now, 3000), Failures(audit.Unchanged, Project, now.Add(time.Microsecond), 3000))
+	Append(t, h, flood...)
+
+	for _, e := range append(others, flood[0]) {
+		if !Has(t, h, e) {
+			t.Fatalf("one project's flood of errors removed %s", e.Line)
+		}
+	}
+
+	losses, err := h.Losses(t.Context())
+	check(t, err)
+	if Has(t, h, flood[300]) || losses.Removed[audit.Forwarded].Before(now.Truncate(time.Microsecond)) {
+		t.Errorf("got the losses %+v, want the flood's oldest excess to be removed and reported", losses)
+	}
+
+	latest := Failures(audit.Forwarded, Project, now.Add(time.Millisecond), 1)[0]
+	Append(t, h, latest)
+	page := Find(t, h, audit.Query{Status: http.StatusBadGateway, Limit: 1})
+	if !Has(t, h, latest) || len(page.Entries) != 1 || page.Entries[0].RequestID != latest.RequestID {
+		t.Errorf("the flood's latest error must be found by id and by status: %s", latest.Line)
 	}
 }
 
