@@ -52,7 +52,7 @@ func TestPolicyAt_ReturnsProjectsAsOfTheGivenTime(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	past, err := r.PolicyAt(t.Context(), end)
+	past, _, err := r.PolicyAt(t.Context(), end.AddDate(0, -1, 0), end)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,7 +64,7 @@ func TestPolicyAt_ReturnsProjectsAsOfTheGivenTime(t *testing.T) {
 	}
 
 	_ = opened.Close()
-	if _, err := r.PolicyAt(t.Context(), end); err == nil {
+	if _, _, err := r.PolicyAt(t.Context(), end.AddDate(0, -1, 0), end); err == nil {
 		t.Error("a closed registry gave a policy, want an error")
 	}
 }

@@ -19,7 +19,7 @@ func (g *gateway) wantHistory(when string, db *table, plan string) {
 		g.t.Errorf("%s, the list has %d changes and the error %v, want the table's %d", when, len(listed), err, len(db.dump()))
 	}
 
-	past, err := g.PolicyAt(g.t.Context(), time.Now().Add(time.Hour))
+	past, _, err := g.PolicyAt(g.t.Context(), time.Time{}, time.Now().Add(time.Hour))
 	g.must(err)
 	if got := past.Project(acme).Plan; got != plan {
 		g.t.Errorf("%s, PolicyAt returned the plan %q, want %q", when, got, plan)
@@ -78,7 +78,7 @@ func TestPolicyAt_ReadsEveryPage(t *testing.T) {
 		db.rows[entriesPerSearch].State = []byte(`{"plan":"pro"}`)
 
 		g := start(t, db, plans)
-		past, err := g.PolicyAt(t.Context(), time.Now())
+		past, _, err := g.PolicyAt(t.Context(), time.Time{}, time.Now())
 		g.must(err)
 		if got := past.Project(acme).Plan; got != "pro" {
 			t.Errorf("PolicyAt returned the plan %q, want pro from the last change", got)

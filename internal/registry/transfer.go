@@ -17,6 +17,9 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
+// importAuthor is stored as the author of the changes that Import makes.
+const importAuthor = "gateway registry import"
+
 // ImportResult describes what Import did with the projects in the policy file.
 type ImportResult struct {
 	Added       []uuid.UUID
@@ -33,7 +36,7 @@ type SkippedProject struct {
 
 // Import atomically copies the policy file's projects and their revocations into the registry. It's idempotent.
 func (r *Registry) Import(ctx context.Context) (result ImportResult, err error) {
-	err = r.write(ctx, Author{RequestID: uuid.NewString(), KeyID: "gateway registry import"}, func(d *draft) error {
+	err = r.write(ctx, Author{RequestID: uuid.NewString(), KeyID: importAuthor}, func(d *draft) error {
 		i := importer{draft: d, newNames: nameIndex{}}
 		var mistakes []error
 		for _, id := range d.file.file.IDs() {
