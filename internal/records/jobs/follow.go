@@ -20,7 +20,8 @@ const (
 // it must have been released. This works regardless of which gateway handled the release. If the lease was
 // renewed, the new expiry is saved in the row for gateways that learn of the run later.
 //
-// If the next run starts before the follower finishes waiting for a result, [record.withStart] records the failure.
+// If the next run starts before the follower finishes waiting for a result, [record.withStart] or
+// [record.withResultOf] records the failure.
 type follower struct {
 	runStart
 	checkAt   time.Time // when to read the lease next, on the local clock; zero means immediately
@@ -50,10 +51,14 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 	holder := l.running()
 	hasItsLease := holder != nil && !holder.StartedAt.After(f.StartedAt)
 	wasReleased := !hasItsLease && l.at.Before(f.ExpiresAt)
-	_, hasSucceeded := l.success() // the run began without a success mark, so any mark is new
+	marked, hasMark := l.success() // the run began without a success mark, so any mark is new
 
 	switch {
-	case wasReleased || hasSucceeded:
+	case hasMark && f.hadExpiredAt(marked.LastSuccess.StartedAt): // the success is a later run's
+		failure = f.asFailure()
+		f.runStart = f.ended()
+
+	case wasReleased || hasMark:
 		f.runStart = f.ended()
 
 	case l.lock.Held():

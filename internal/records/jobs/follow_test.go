@@ -78,6 +78,14 @@ func (w *worker) result(reason string) News {
 	return news
 }
 
+// succeedAfter lets the run last for d, then writes the mark and releases the lock.
+func (w *worker) succeedAfter(d time.Duration) {
+	time.Sleep(d)
+	w.locks.hold("report.done", mark.Holder("cron-1", w.started), time.Hour)
+	w.locks.free("report")
+	w.Note(w.result(""))
+}
+
 // storeSuccess adds a success to the job's stored row and drops the "start" field, as 0.4.0 stored it.
 func (w *worker) storeSuccess(success *Run) {
 	w.t.Helper()
@@ -193,6 +201,73 @@ func TestWatcher_TakeoverMarksThePreviousRunAsFailed(t *testing.T) {
 		w.wantLogged("a job has failed", 0)
 		w.wantJob(OK, ReasonNoResult)
 	})
+}
+
+func TestWatcher_DeadWorkersRunFailsHoweverShortTheNextRunIs(t *testing.T) {
+	const short = tick / 10
+	for name, runNext := range map[string]func(w *worker, other *gateway){
+		"at the same gateway": func(w *worker, _ *gateway) {
+			w.begin()
+			w.succeedAfter(short)
+		},
+		"at another gateway": func(w *worker, other *gateway) {
+			w.gateway = other
+			w.begin()
+			w.succeedAfter(short)
+		},
+		"whose result is saved before its start": func(w *worker, other *gateway) {
+			w.begin()
+			w.gateway = other
+			w.succeedAfter(short)
+			other.list()
+		},
+		"whose mark is read before its result is saved": func(w *worker, other *gateway) {
+			w.begin()
+			w.succeedAfter(short)
+			other.list()
+			other.list() // saves what the first read found
+		},
+	} {
+		withWorker(t, name, func(t *testing.T, w *worker) {
+			other := startWith(t, w.Storage, w.locks)
+			want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(time.Now().Add(workerTTL)), Reason: ReasonNoResult}
+			time.Sleep(untilFree + short)
+			runNext(w, other)
+			time.Sleep(2 * tick)
+
+			if got := other.list()[0]; got.State != OK || got.LastFailure == nil || *got.LastFailure != want {
+				t.Errorf("the job is %s and its last failure is %+v, want ok and %+v", got.State, got.LastFailure, want)
+			}
+		})
+	}
+}
+
+// Updates pile up while the list can't be written, and each gateway then saves its own.
+func TestRecord_DelayedSuccessesAreNoFailure(t *testing.T) {
+	begins := func(at time.Time) record {
+		return recordOf(News{At: at, Begins: true, Owner: at.String(), ExpiresAt: at.Add(workerTTL)})
+	}
+	succeeds := func(started time.Time) record {
+		ended := started.Add(time.Second)
+		return recordOf(News{At: ended, StartedAt: started, EndedAt: ended})
+	}
+	first := time.Now()
+	second, third := first.Add(time.Hour), first.Add(2*time.Hour)
+
+	for name, updates := range map[string][]record{
+		"two runs in one update":     {succeeds(first).with(begins(second)).with(succeeds(second))},
+		"the second run saved first": {succeeds(second), succeeds(first)},
+		"the second between two":     {succeeds(second), succeeds(first).with(succeeds(third))},
+		"an update that lacks one":   {succeeds(first), begins(first).with(succeeds(second))},
+	} {
+		row := parse(begins(first).encode())
+		for _, update := range updates {
+			row = parse(row.with(update).encode())
+		}
+		if row.LastFailure != nil {
+			t.Errorf("%s: the last failure is %+v, want none", name, row.LastFailure)
+		}
+	}
 }
 
 func TestWatcher_LiveWorkerIsNeverPresumedDead(t *testing.T) {

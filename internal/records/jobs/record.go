@@ -19,7 +19,8 @@ type record struct {
 	PeriodSeconds  int64     `json:"period_seconds,omitempty"` // period of the last success; 0 if it isn't known
 	Start          runStart  `json:"start,omitzero"`
 
-	lastStart time.Time // start of the latest run in an update; not stored
+	lastStart   time.Time // start of the latest run in an update; not stored
+	firstResult time.Time // start of the earliest run whose result is in an update; not stored
 }
 
 // recordOf converts the job information from a request into an update for the job's row.
@@ -36,12 +37,15 @@ func recordOf(news News) record {
 		r.OverdueSet = stored(news.At)
 	}
 
+	if news.EndedAt.IsZero() { // no run has ended
+		return r
+	}
+
 	run := &Run{Worker: news.Worker, StartedAt: stored(news.StartedAt), EndedAt: stored(news.EndedAt), Reason: news.Reason}
-	switch {
-	case news.EndedAt.IsZero(): // no run has ended
-	case news.Failed:
+	r.firstResult = run.StartedAt
+	if news.Failed {
 		r.LastFailure = run
-	default:
+	} else {
 		r.LastSuccess = run
 		r.PeriodSeconds = int64(news.Period / time.Second)
 	}
@@ -67,7 +71,7 @@ func (r record) encode() []byte {
 func (r record) isWatched() bool { return r.OverdueSeconds > 0 }
 
 // with returns r merged with other. Merging is idempotent. The order of merges matters in only one case: a run whose
-// worker died isn't recorded as failed if a later run's result was merged first.
+// worker died isn't recorded as failed if its start is merged after a later run's result.
 func (r record) with(other record) record {
 	if r.FirstAttempt.IsZero() || other.FirstAttempt.Before(r.FirstAttempt) {
 		r.FirstAttempt = other.FirstAttempt
@@ -79,7 +83,10 @@ func (r record) with(other record) record {
 	if other.lastStart.After(r.lastStart) {
 		r.lastStart = other.lastStart
 	}
+
+	r = r.withResultOf(other.firstResult)
 	r.LastFailure = laterFailure(r.LastFailure, other.LastFailure)
+	r = r.reconciled() // r's success may disprove other's presumed failure, and is about to be replaced
 
 	// If both records have a period for the same run, keep the shorter one. The longer one may have been derived from
 	// the success mark, which can overestimate it.

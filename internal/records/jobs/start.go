@@ -28,13 +28,15 @@ func (s runStart) with(other runStart) runStart {
 	return s
 }
 
+// hadExpiredAt reports whether the run is still open although its lease had expired at time t.
+func (s runStart) hadExpiredAt(t time.Time) bool { return s.isOpen() && !t.Before(s.ExpiresAt) }
+
 // wasTakenOverBy reports whether the run's lease expired without being released and another worker started the next
 // run. If both runs have the same lock token, there was no takeover: the same worker reacquired its expired lock to
 // report its result.
 func (s runStart) wasTakenOverBy(next runStart) bool {
-	hasExpired := s.isOpen() && !next.StartedAt.Before(s.ExpiresAt)
 	isSameWorker := s.Owner != "" && s.Owner == next.Owner
-	return hasExpired && !isSameWorker
+	return s.hadExpiredAt(next.StartedAt) && !isSameWorker
 }
 
 // asFailure converts s to a Run that failed when its lease expired.
@@ -75,6 +77,31 @@ func (r record) withStart(other runStart) record {
 	}
 
 	r.Start = latest
+	return r
+}
+
+// withResultOf returns r after learning that the run that started at the given time has a result. The zero time means
+// that there is no result.
+//
+// If the lease of r's run had expired by then, the result belongs to a later run, so r's run is recorded as failed.
+// [record.withStart] would miss that failure if the later run was short, because its start and its result then arrive in
+// one update, or through different gateways in either order.
+func (r record) withResultOf(started time.Time) record {
+	if started.IsZero() {
+		return r
+	}
+	if r.firstResult.IsZero() || started.Before(r.firstResult) {
+		r.firstResult = started
+	}
+
+	failure := r.LastFailure
+	wasPresumedFailed := failure.isPresumed() && !started.Before(failure.StartedAt) && started.Before(failure.EndedAt)
+	switch {
+	case r.Start.hadExpiredAt(started):
+		r.LastFailure = laterFailure(failure, r.Start.asFailure())
+	case wasPresumedFailed:
+		r.LastFailure = nil
+	}
 	return r
 }
 
