@@ -1,0 +1,15 @@
+package projectcmd
+
+import (
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
+)
+
+func TestProjectChanges_RefusesTheNilUUID(t *testing.T) {
+	_, s := clitest.StartRegistry(t, app, nil)
+	s.Word("project add acme plan=free")
+	s.Fails("project changes "+uuid.Nil.String(), "nil UUID")
+}
