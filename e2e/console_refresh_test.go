@@ -52,23 +52,60 @@ func (b browser) wantPauseNotice(want bool, when string) {
 	}
 }
 
-func TestConsole_ShowsAnOutageWhileTextIsSelected(t *testing.T) {
+// selectText selects an element's text and returns it.
+func (b browser) selectText(selector string) string {
+	b.t.Helper()
+	return evaluate[string](b, "getSelection().selectAllChildren(document.querySelector('"+selector+"')); getSelection().toString()")
+}
+
+// wantSelectionKept refreshes the page and checks that the text is still selected.
+func (b browser) wantSelectionKept(want string) {
+	b.t.Helper()
+	evaluate[any](b, "refresh()")
+	if got := evaluate[string](b, "getSelection().toString()"); got != want || got == "" {
+		b.t.Errorf("after a refresh, the selection is %q, want %q", got, want)
+	}
+}
+
+func TestConsole_PausesOnlyThePartWithTheSelection(t *testing.T) {
+	t.Parallel()
+	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(api.Close)
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL})
+	c, _ := holdLock(t, g)
+	b := openBrowser(t)
+	b.open(g.AdminURL, "All is well", "report")
+	selected := b.selectText(".locks .name a")
+
+	api.Close()
+	c.Do(harness.Get("/orders"))
+	b.waitFor("is unreachable")
+	b.waitFor("Failed in ") // a tile
+	if evaluate[bool](b, "document.body.innerText.includes('All is well')") {
+		t.Error("while the API is unreachable, the page says that all is well")
+	}
+	b.wantSelectionKept(selected)
+	b.wantPauseNotice(true, "with a lock's name selected")
+
+	c.Acquire("invoices", uuid.New(), 3600).Want(http.StatusCreated, "")
+	evaluate[any](b, "getSelection().empty()")
+	b.waitFor("invoices")
+	b.wantPauseNotice(false, "with nothing selected")
+}
+
+func TestConsole_ReplacesASelectedVerdict(t *testing.T) {
 	t.Parallel()
 	policy := harness.WriteFile(t, "policy.yaml", "{}")
 	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": policy})
 	b := openBrowser(t)
 	b.open(g.AdminURL, "All is well")
 
-	evaluate[any](b, "getSelection().selectAllChildren(document.querySelector('.notice.good b')); refresh()")
-	b.wantPauseNotice(true, "with text selected")
-	if got := evaluate[string](b, "getSelection().toString()"); got != "All is well." {
-		t.Errorf("after a refresh, the selection is %q, want it unchanged", got)
-	}
+	b.wantSelectionKept(b.selectText(".notice.good b"))
+	b.wantPauseNotice(false, "with a notice selected")
 
 	harness.Rewrite(t, policy, "unknown: field")
 	g.Signal(syscall.SIGHUP)
 	b.waitFor("was refused")
-	b.wantPauseNotice(false, "after a critical notice replaced the selected text")
 
 	b.follow("#pause")
 	b.wantPauseNotice(true, "after a click on Pause")

@@ -21,6 +21,7 @@ func TestConsole_PostsSearchesThatMayContainSecrets(t *testing.T) {
 		"nightly-report":                              "get",
 		"lockgw_0123456789abcdef":                     "post",
 		"sk-eyJhbGciOiJIUzI1NiJ9":                     "post",
+		"Bearer hunter2":                              "post",
 		"/orders?api_key=hunter2":                     "post",
 		"token: 7f3c0e52-b7a9-4d38-85e2-a0917b3d4f86": "post",
 	} {

@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -126,6 +127,30 @@ func TestJobs_ListShowsCurrentStates(t *testing.T) {
 		want["hangs"] = "ok"
 		fixture.WantJobStates(t, g, want)
 	})
+}
+
+func TestJobs_DeadWorkersRunFailsEvenIfTheStandbyFinishesImmediately(t *testing.T) {
+	t.Parallel()
+	g := harness.Start(t, nil)
+	project := uuid.New()
+	c := g.Client(t, project)
+	worker := fixture.StartRun(t, c, "report", "--every", "24h", "--ttl", "10s", "--holder", "cron-1", "--", "sh", "-c", "echo ready; sleep 600")
+	worker.UntilPrinted("ready")
+	standby := fixture.StartRun(t, c, "report", "--every", "24h", "--holder", "cron-2", "--", "true")
+	standby.UntilWaiting()
+
+	worker.Crash()
+	standby.WantExit(0)
+	fixture.WantJob(t, g, project, "ok", fixture.NoJobResult)
+
+	_, job := g.AdminGet("/projects/" + project.String() + "/jobs/report")
+	link := regexp.MustCompile(`href="([^"]+/runs/[^"]+)"`).FindStringSubmatch(job)
+	if link == nil {
+		t.Fatalf("the job's page has no link to the dead worker's run:\n%s", job)
+	}
+	if _, run := g.AdminGet(link[1]); !fixture.ContainsAll(run, []string{"The job failed</b>: " + fixture.NoJobResult, "cron-1"}) {
+		t.Errorf("%s doesn't say why cron-1's run failed:\n%s", link[1], run)
+	}
 }
 
 func TestJobs_StayForgottenUntilANewRun(t *testing.T) {

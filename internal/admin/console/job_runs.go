@@ -2,10 +2,13 @@ package console
 
 import (
 	"context"
+	"net/http"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 	"github.com/project-locks/gateway/internal/audit/ownership"
 	"github.com/project-locks/gateway/internal/records/jobs"
@@ -20,6 +23,31 @@ type Run struct {
 	Link            string // path of the page with details
 
 	owner string // fingerprint of the lock token; set only for a reported run
+}
+
+// id identifies the run among those of its job.
+func (r Run) id() string { return strconv.FormatInt(r.StartedAt.UnixMilli(), 10) }
+
+// abandonedRun serves the page of a run without a result: why it failed, then its lock's history. Other runs are shown
+// on the page of the request that reported them.
+func (c *Console) abandonedRun(w http.ResponseWriter, r *http.Request) {
+	project, ok := c.projectOf(w, r)
+	if !ok {
+		return
+	}
+
+	ctx := r.Context()
+	job := c.readJob(ctx, project, r.PathValue("name"))
+	runs := c.readRuns(ctx, &job)
+	i := slices.IndexFunc(runs, func(run Run) bool { return run.Reason == jobs.ReasonNoResult && run.id() == r.PathValue("run") })
+	if i < 0 {
+		c.notFound(w, r, "Run not found", "The job's page lists the runs that are known.")
+		return
+	}
+
+	data := c.readLock(ctx, project, job.Name, runs[i].EndedAt)
+	data.FailedRun = &runs[i]
+	c.render(w, r, http.StatusOK, "lock", data)
 }
 
 // readRuns returns a job's latest runs, oldest first.
@@ -44,7 +72,7 @@ func (c *Console) readRuns(ctx context.Context, data *jobData) []Run {
 	}
 
 	for _, run := range abandonedRuns(job, leases, runs) {
-		run.Link = lockPath(job.Project, job.Name) + "?until=" + run.EndedAt.UTC().Format(time.RFC3339Nano)
+		run.Link = display.JobPath(job.Project, job.Name) + "/runs/" + run.id()
 		runs = append(runs, run)
 	}
 

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"net/http"
 	"testing"
 	"time"
 
@@ -59,4 +60,17 @@ func TestRequest_StartsWithAJobsFailure(t *testing.T) {
 	id := uuid.NewString()
 	f.log(audit.Event{RequestID: id, Time: time.Now(), Operation: "release", LockKey: "report", Status: 204, JobResult: "failed", JobSeconds: 3, Reason: "exit code 3"})
 	f.wantOrder("/requests/"+id, `class="card bad"`, "The job failed</b>: exit code 3", display.JobPath(f.project, "report"), "204", "!>OK<")
+}
+
+func TestRun_StartsWithTheReasonForADeadWorkersFailure(t *testing.T) {
+	f := newFixture(t)
+	started := minutesAgo(5)
+	f.logLease("acquire", "cron-1", started, 0)
+	run := jobs.Run{Worker: "cron-1", StartedAt: started, EndedAt: started.Add(30 * time.Second), Reason: jobs.ReasonNoResult}
+	f.jobs = jobRows{{Project: f.project, Name: "report", State: jobs.Failed, LastFailure: &run}}
+
+	job := display.JobPath(f.project, "report")
+	page := f.click(job, run.EndedAt.UTC().Format("2 Jan 15:04:05")) // the run's bar in the chart
+	f.wantOrder(page, "The job failed</b>: no result was reported", "cron-1", job, "History", "Latest requests")
+	f.want(job+"/runs/1", http.StatusNotFound, "Run not found")
 }

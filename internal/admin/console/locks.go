@@ -64,8 +64,10 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	extra := mostRefused(refused, mask.Name(search))
 	if data.Elsewhere {
 		exact, err := c.findEverywhere(ctx, search, stored.ids[:stored.holding])
-		if lower := strings.ToLower(search); len(exact) == 0 && err == nil && lower != search {
-			exact, err = c.findEverywhere(ctx, lower, stored.ids[:stored.holding])
+		if lower := strings.ToLower(search); err == nil && lower != search {
+			var inLowercase []backend.LockID
+			inLowercase, err = c.findEverywhere(ctx, lower, stored.ids[:stored.holding])
+			exact = slices.Concat(exact, inLowercase)
 		}
 		extra = append(extra, exact[:min(len(exact), maxRows)]...)
 		data.More = len(exact) > maxRows
@@ -73,10 +75,11 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	}
 
 	found := c.readLocks(ctx, &data, projects, extra)
-	if len(found) == 0 && data.Problem == nil && !data.Unread {
-		found = c.readIgnoringCase(ctx, projects, search)
+	if data.Problem == nil && !data.Unread {
+		found = append(found, c.readIgnoringCase(ctx, projects, search)...)
 	}
-	data.IgnoresCase = slices.ContainsFunc(found, func(row Row) bool { return !strings.HasPrefix(mask.Name(row.Key), mask.Name(search)) })
+	found = withoutDuplicates(found)
+	data.IgnoresCase = slices.ContainsFunc(found, func(row Row) bool { return !data.matchesCase(row) })
 
 	rows, done := splitMarks(found)
 	c.addDemand(rows, refused)
@@ -92,6 +95,11 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	data.Done = done[:min(len(done), maxRows)]
 	data.More = data.More || max(len(rows), len(done)) > maxRows
 	return data
+}
+
+// matchesCase reports whether the lock's name starts with the search text exactly as it was typed.
+func (data *locksData) matchesCase(row Row) bool {
+	return strings.HasPrefix(mask.Name(row.Key), mask.Name(data.Search))
 }
 
 // choosePage returns the projects on the current page and records the pagination state in data. The given list must
@@ -135,9 +143,13 @@ func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uui
 		data.Unread = data.Unread || p.Problem != nil
 		data.Latency = max(data.Latency, p.Latency)
 	}
+	return slices.Concat(pages...)
+}
 
-	rows := map[backend.LockID]Row{} // deduplicates locks that were read twice
-	for _, row := range slices.Concat(pages...) {
+// withoutDuplicates returns one row for each lock, in no particular order.
+func withoutDuplicates(all []Row) []Row {
+	rows := map[backend.LockID]Row{}
+	for _, row := range all {
 		rows[row.id()] = row
 	}
 	return slices.Collect(maps.Values(rows))

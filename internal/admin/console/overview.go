@@ -22,6 +22,10 @@ type overviewData struct {
 	Critical string // title of the first critical notice; may be empty
 	Failures report.FailureSummary
 
+	// IsAPIFailing is true if a notice or the failure summary says that requests fail. The tiles then show the recent
+	// failures instead of those in the usage, which omits requests that didn't reach the API.
+	IsAPIFailing bool
+
 	Above, Below []health.Notice // the notices shown above and below the failure summary
 
 	Usage    *Usage
@@ -74,6 +78,7 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 // addNotices puts critical notices above the failure summary and the rest below it.
 func (data *overviewData) addNotices(notices []health.Notice) {
 	data.Notices = notices
+	data.IsAPIFailing = data.Failures.Sentence != "" || slices.ContainsFunc(notices, isAboutFailingAPI)
 	if len(notices) > 0 && notices[0].Severity == health.Critical {
 		data.Critical = notices[0].Title
 	}
@@ -85,6 +90,13 @@ func (data *overviewData) addNotices(notices []health.Notice) {
 			data.Below = append(data.Below, notice)
 		}
 	}
+}
+
+// isAboutFailingAPI reports whether the notice, or a problem that it replaces, is about a failing route or instance.
+func isAboutFailingAPI(notice health.Notice) bool {
+	codes := []string{health.RouteFailing.Code, health.InstanceFailing.Code}
+	return slices.Contains(codes, notice.Code) ||
+		slices.ContainsFunc(notice.Replaces, func(p health.Problem) bool { return slices.Contains(codes, p.Code) })
 }
 
 // forwards reports whether the gateway may forward requests.

@@ -2,10 +2,14 @@ package console
 
 import (
 	"errors"
+	"net/http"
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
@@ -29,5 +33,16 @@ func TestProject_SaysWhenNothingIsKnownAboutIt(t *testing.T) {
 			prepare(f)
 			f.wantOrder(projectPath(f.project), "Limits", "!"+notice)
 		})
+	}
+}
+
+// Queries use the nil UUID for "all projects".
+func TestProject_NothingIsKnownAboutTheNilUUID(t *testing.T) {
+	f := newFixture(t)
+	f.use(time.Now(), ada, usage.Admitted, 0, 1)
+
+	searched := f.do(http.MethodGet, "/?q="+uuid.Nil.String(), "").Header().Get("Location")
+	for _, path := range []string{projectPath(uuid.Nil), display.JobPath(uuid.Nil, "report"), lockPath(uuid.Nil, "report"), searched} {
+		f.wantOrder(path, "Nothing is known about this project", "!"+ada.ID+"<")
 	}
 }

@@ -15,7 +15,8 @@ import (
 // caseScan is how many locks each read examines in a search that ignores case.
 const caseScan = 250
 
-// readIgnoringCase returns the projects' held locks whose names start with the search text in any mix of cases.
+// readIgnoringCase returns the projects' held locks whose names start with the search text in any mix of cases. It
+// may return a lock twice.
 //
 // Stores can only list an exact prefix. So it lists the lowercase text, which finds the usual names however many locks
 // there are, and examines the first locks under both cases of the first letter.
@@ -42,10 +43,9 @@ func (c *Console) readIgnoringCase(ctx context.Context, projects []uuid.UUID, se
 	return slices.Concat(found...)
 }
 
-// readPrefixes returns the first locks under each prefix, without duplicates. It skips the reads that fail.
+// readPrefixes returns the first locks under each prefix. It skips the reads that fail.
 func (c *Console) readPrefixes(ctx context.Context, id uuid.UUID, prefixes []string) (rows []Row) {
 	project := c.projectByID(id)
-	seen := map[string]bool{}
 	for _, prefix := range prefixes {
 		d, err := c.peek(ctx, id, lockcore.Command{Op: lockcore.List, Key: prefix, Limit: caseScan})
 		if err != nil || d.Page == nil {
@@ -53,10 +53,7 @@ func (c *Console) readPrefixes(ctx context.Context, id uuid.UUID, prefixes []str
 		}
 
 		for _, lock := range d.Page.Locks {
-			if !seen[lock.Key] {
-				rows = append(rows, Row{Project: project, Key: lock.Key, Lease: Lease{Result: lock.Result, At: d.At}})
-			}
-			seen[lock.Key] = true
+			rows = append(rows, Row{Project: project, Key: lock.Key, Lease: Lease{Result: lock.Result, At: d.At}})
 		}
 	}
 	return rows

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -29,7 +30,9 @@ func TestSearch_FindsLocksInAnyCase(t *testing.T) {
 
 	f.want("/?q=Invoice-Sync", http.StatusOK, "ignoring case", "cron-1", "cron-2")
 	f.wantOrder("/?q=nightly", "ignoring case", "cron-3", "!cron-1")
-	f.wantOrder("/?q=invoice", "cron-1", "!cron-2", "!ignoring case")
+	f.want("/?q=invoice", http.StatusOK, "ignoring case", "cron-1", "cron-2")
+	f.want("/?q=invoice-sync", http.StatusOK, "ignoring case", "cron-1", "cron-2")
+	f.wantOrder("/?q=Nightly", "cron-3", "!ignoring case")
 }
 
 func TestSearch_OpensAnExactMatchDespiteLocksInAnotherCase(t *testing.T) {
@@ -74,6 +77,51 @@ func TestSearch_IdentifiesSignedKeys(t *testing.T) {
 			t.Errorf("searching for %s leads to %q, want %q", c.name, got, c.want)
 		}
 	}
+}
+
+func TestSearch_IdentifiesAKeyInAHeader(t *testing.T) {
+	const key = "sk-eyJhbGciOiJIUzI1NiJ9.eyJhIjoxfQ.c2ln"
+	f := newFixture(t)
+	f.console.Verify = func(text string) (auth.Principal, error) {
+		if text != key {
+			return auth.Principal{}, &auth.Refusal{Reason: "invalid"}
+		}
+		return auth.Principal{Project: shop}, nil
+	}
+
+	for _, label := range []string{"Bearer ", " bearer  ", "Authorization: Bearer ", "X-Api-Key: "} {
+		if got, want := f.submit(label+key), projectPath(shop); got != want {
+			t.Errorf("searching for %q leads to %q, want %q", label+key, got, want)
+		}
+
+		const secret = "0123456789abcdef0123"
+		if got := f.submit(label + secret); strings.Contains(got, secret) {
+			t.Errorf("searching for %q leads to %q, want a URL without the unknown secret", label+secret, got)
+		}
+	}
+}
+
+func TestSearch_OpensTheLockInAURL(t *testing.T) {
+	f := newTrafficFixture(t)
+	id := uuid.NewString()
+	for _, name := range []string{"report:acme", "10.0.0.1", id} {
+		f.acquire(name, "cron-1")
+	}
+
+	for text, name := range map[string]string{
+		"https://api.example/locks/report:acme":                "report:acme",
+		"POST http://localhost:8080/locks/report%3Aacme/lease": "report:acme",
+		"DELETE /locks/report:acme/job":                        "report:acme",
+		"/locks/10.0.0.1/lease?wait=5":                         "10.0.0.1",
+		"https://api.example/locks/" + id:                      id,
+	} {
+		if got, want := f.do(http.MethodGet, f.submit(text), "").Header().Get("Location"), lockPath(f.project, name); got != want {
+			t.Errorf("searching for %q leads to %q, want %q", text, got, want)
+		}
+	}
+
+	f.want(f.submit("https://api.example/locks"), http.StatusOK, "report:acme", "10.0.0.1")
+	f.want(f.submit("https://api.example/locks/free/lease"), http.StatusOK, lockPath(f.project, "free"))
 }
 
 func TestSearch_OpensThePathOfAURL(t *testing.T) {

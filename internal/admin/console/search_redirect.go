@@ -8,6 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/audit/requestid"
+	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
 // matches returns the number of search results. All matching events count as one result because they share a page.
@@ -27,7 +28,7 @@ func (d *searchData) onlyMatch() string {
 	f := &d.Found
 	locks := slices.Concat(d.Rows, d.Done)
 	matches := d.matches()
-	if d.IgnoresCase { // these locks are only suggestions
+	if !slices.ContainsFunc(locks, d.matchesCase) { // these locks are only suggestions
 		matches -= len(locks)
 		locks = nil
 	}
@@ -48,6 +49,15 @@ func (d *searchData) onlyMatch() string {
 		return requestsPath(f.Requests.Rows, d.Search)
 	}
 	return "" // a partial match, or a key id (keys don't have their own page)
+}
+
+// onlyLock returns the path of the held lock whose name is the search text, or "" unless exactly one project holds one.
+func (d *searchData) onlyLock() string {
+	locks := slices.DeleteFunc(slices.Concat(d.Rows, d.Done), func(row Row) bool { return mask.Name(row.Key) != mask.Name(d.Search) })
+	if len(locks) != 1 || d.Unread || d.ListProblem != nil {
+		return ""
+	}
+	return lockPath(locks[0].Project.ID, locks[0].Key)
 }
 
 // requestsPath returns the path of the request page that shows the given events. The search text may be an entire

@@ -28,6 +28,9 @@ const (
 // pathWithQuery matches a path or request line that has a query string, and captures the part before it.
 var pathWithQuery = regexp.MustCompile(`^((?:[A-Z]+ )?/[^\s?]*)\?\S*(?: HTTP/\S+)?$`)
 
+// keyLabel matches what precedes a key in a header, like "Bearer " or "X-Api-Key: ".
+var keyLabel = regexp.MustCompile(`(?i)^(?:[\w-]+:\s+)?(?:bearer\s+)?`)
+
 // submitSearch redirects a submitted search to its results. The form uses POST because a pasted error often contains a key
 // or a lock token, which a URL would leave in the browser's history and in proxy logs.
 func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
@@ -39,7 +42,7 @@ func (c *Console) submitSearch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	path := cmp.Or(c.pathOfKey(r.Context(), text, "/"), "/?q="+url.QueryEscape(mask.Name(text)))
+	path := cmp.Or(c.pathOfKey(r.Context(), r.PostForm.Get("q"), "/"), "/?q="+url.QueryEscape(mask.Name(text)))
 	http.Redirect(w, r, root(r)+path, http.StatusSeeOther) //nolint:gosec // a local path with an encoded query
 }
 
@@ -106,7 +109,13 @@ func redactSearch(text string) string {
 
 // pathOfKey returns the path of a search for a pasted key's id, or "" if text isn't a key that the gateway recognizes.
 // If the key list doesn't have the key, as with an unused signed key or a user's token, it returns its project's path.
+// The key may be pasted along with its scheme and its header's name.
 func (c *Console) pathOfKey(ctx context.Context, text, searchPath string) string {
+	text = keyLabel.ReplaceAllString(strings.TrimSpace(text), "")
+	if len(text) > maxSearchText {
+		return ""
+	}
+
 	if owner, isIssued := c.Registry.Principal([]byte(text)); isIssued {
 		return searchPath + "?q=" + url.QueryEscape(owner.KeyID)
 	}

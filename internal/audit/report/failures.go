@@ -68,20 +68,19 @@ type SearchedEvents struct {
 	IsSingleGateway bool
 }
 
-// FailureSummary describes recent failures. It's the zero value if only a few requests failed.
+// FailureSummary describes recent failures. It's the zero value if no request failed.
 type FailureSummary struct {
-	Sentence string
+	Sentence string // empty if only a few requests failed
 	Count    string // number of failed requests, like "148" or "at least 148"
 	Span     string // how far back the count goes, like "5 minutes"
 }
 
 // Summary returns the [Failures.Sentence] together with its figures. f must not be used afterward.
 func (f *Failures) Summary(s SearchedEvents) FailureSummary {
-	sentence := f.Sentence(s)
-	if sentence == "" {
+	if f.total == 0 {
 		return FailureSummary{}
 	}
-	return FailureSummary{Sentence: sentence, Count: countText(f.total, f.lacksRequests || s.IsIncomplete), Span: lengthText(s.Span)}
+	return FailureSummary{Sentence: f.Sentence(s), Count: countText(f.total, f.lacksRequests || s.IsIncomplete), Span: lengthText(s.Span)}
 }
 
 // Sentence returns text like "In the last 5 minutes, 148 requests failed; 140 of them were POST /pay.", or "" if only a

@@ -1,12 +1,12 @@
 'use strict'
 // Refreshes the elements marked with data-live every two seconds. The console is usable without this script.
+// Selecting text pauses only the element that has it, and never one with data-live="always", like a page's notices.
 
 const pause = document.getElementById('pause')
 const stale = document.getElementById('stale')
 const pauseNotice = document.getElementById('paused')
 let paused = false
 let title = document.title
-let shownTitle = title // the title that came with the content on display
 let refreshedAt = performance.now()
 
 // The overview shows critical notices in the browser tab's title. To keep that title current, the page refreshes even
@@ -15,27 +15,38 @@ const isOverview = document.getElementById('live-overview') !== null
 const hiddenIntervalMs = 30_000
 const isDue = () => !document.hidden || (isOverview && performance.now() - refreshedAt >= hiddenIntervalMs)
 
-/**
- * Returns why the page's content must not be replaced, or '' if it may be. Closing a dialog returns focus to the button
- * that opened it, so that button has to stay.
- * @returns {string}
- */
-function pauseReason() {
+const liveParts = [...document.querySelectorAll('[data-live]')]
+
+/** @param {Element} part */
+const isAlwaysLive = part => part.dataset.live === 'always'
+
+// Closing a dialog returns focus to the button that opened it, so that button has to stay.
+const isDialogOpen = () => document.querySelector(':popover-open') !== null
+
+/** @param {Element} part */
+function hasSelection(part) {
   const selection = getSelection()
-  if (paused) return 'until you select Resume'
-  if (document.querySelector(':popover-open')) return 'while the dialog is open'
-  if (!selection.isCollapsed && selection.anchorNode.parentElement?.closest('[data-live]')) return 'while text is selected'
-  return ''
+  return !selection.isCollapsed && selection.containsNode(part, true)
 }
 
 // A browser drops a click if its target is replaced between the press and the release.
 const isPressed = () => document.querySelector('[data-live] :active') !== null
 
+/**
+ * Returns the notice about what isn't being updated, or '' if everything is.
+ * @returns {string}
+ */
+function pauseText() {
+  if (paused) return 'Updates are paused until you select Resume, so this page may be out of date.'
+  if (isDialogOpen()) return 'Updates are paused while the dialog is open, so this page may be out of date.'
+  if (liveParts.some(part => !isAlwaysLive(part) && hasSelection(part))) return 'Updates are paused in the section where text is selected.'
+  return ''
+}
+
 function showPause() {
-  const reason = pauseReason()
-  const text = reason && `Updates are paused ${reason}, so this page may be out of date.`
+  const text = pauseText()
   if (pauseNotice.textContent !== text) pauseNotice.textContent = text // a screen reader announces every change
-  pauseNotice.hidden = !reason
+  pauseNotice.hidden = !text
   document.title = (paused ? 'Paused – ' : '') + title
 }
 
@@ -66,20 +77,40 @@ function lookalikes(part, element) {
 }
 
 /**
- * Shows a newer version of the page. The overview's title is updated even if the content can't be.
+ * Makes the contents of `node` equal to those of `fresh`. It keeps unchanged nodes, along with any selection in them.
+ * @param {Node} node
+ * @param {Node} fresh
+ */
+function patch(node, fresh) {
+  const children = [...node.childNodes]
+  const freshChildren = [...fresh.childNodes]
+
+  freshChildren.forEach((freshChild, i) => {
+    const child = children[i]
+    if (!child) node.append(freshChild)
+    else if (child.cloneNode().isEqualNode(freshChild.cloneNode())) patch(child, freshChild) // only their contents can differ
+    else child.replaceWith(freshChild)
+  })
+  children.slice(freshChildren.length).forEach(child => child.remove())
+}
+
+/**
+ * Shows a newer version of the page.
  * @param {Document} page
  */
 function update(page) {
   if (isOverview) title = page.title
 
-  const hasCriticalChange = title !== shownTitle // matters more than the selection
-  if (hasCriticalChange || !(pauseReason() || isPressed())) {
-    for (const part of document.querySelectorAll('[data-live]')) {
+  if (!isDialogOpen()) {
+    for (const part of liveParts) {
       const fresh = page.getElementById(part.id)
-      if (fresh) replace(part, fresh)
+      if (!fresh) continue
+
+      const isInUse = hasSelection(part) || isPressed()
+      if (!isInUse) replace(part, fresh)
+      else if (isAlwaysLive(part)) patch(part, fresh)
     }
     stale.textContent = page.getElementById('stale').textContent
-    shownTitle = title
   }
   showPause()
 }
@@ -107,7 +138,7 @@ async function keepFresh() {
   setTimeout(keepFresh, 2000)
 }
 
-if (document.querySelector('[data-live]')) {
+if (liveParts.length > 0) {
   pause.hidden = false
   pause.addEventListener('click', () => {
     paused = !paused
@@ -135,7 +166,7 @@ function mayHaveSecret(input) {
   const text = input.value.trim()
   const isOneWord = !/[\s"']/.test(text)
   const maxTypedLength = isOneWord ? maxLockKeyLength : uuidLength
-  return text.length > maxTypedLength || /lockgw_|eyJ|\?.*=/.test(text) // an issued key, a signed key or a query string
+  return text.length > maxTypedLength || /lockgw_|eyJ|\?.*=|bearer\s|:\s/i.test(text) // a key, a query string or a header
 }
 
 for (const form of [searchForm, ...document.querySelectorAll('form.audit')]) {
