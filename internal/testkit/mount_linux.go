@@ -1,25 +1,57 @@
 package testkit
 
 import (
+	"errors"
 	"os"
 	"os/exec"
+	"slices"
 	"syscall"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 // InMountNamespace reruns the calling test in a child process with a private mount namespace. It returns true in the
 // child and false in the parent. It skips the test if the user lacks permission to mount.
 func InMountNamespace(t *testing.T) bool {
 	t.Helper()
-	const marker = "IN_MOUNT_NAMESPACE"
+	return inNamespaces(t, "--mount")
+}
+
+// InNetworkNamespace is like [InMountNamespace], but the child also has a private network with only a loopback interface.
+func InNetworkNamespace(t *testing.T) bool {
+	t.Helper()
+	if !inNamespaces(t, "--mount", "--net") {
+		return false
+	}
+
+	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	loopback, _ := unix.NewIfreq("lo") // fails only for a long name
+	loopback.SetUint16(unix.IFF_UP)
+	if err := errors.Join(unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, loopback), unix.Close(socket)); err != nil {
+		t.Fatal("starting the loopback interface:", err)
+	}
+	return true
+}
+
+// inNamespaces reruns the calling test under unshare with the given flags, and reports whether the caller is the child.
+func inNamespaces(t *testing.T, flags ...string) bool {
+	t.Helper()
+	const marker = "IN_TEST_NAMESPACES"
 	if os.Getenv(marker) != "" {
 		return true
 	}
-	if err := exec.CommandContext(t.Context(), "unshare", "--mount", "true").Run(); err != nil {
-		t.Skip("mounting needs root:", err)
+	unshare := func(command ...string) *exec.Cmd {
+		return exec.CommandContext(t.Context(), "unshare", slices.Concat(flags, command)...) //nolint:gosec // this test
+	}
+	if err := unshare("true").Run(); err != nil {
+		t.Skip("creating a namespace needs root:", err)
 	}
 
-	again := exec.CommandContext(t.Context(), "unshare", "--mount", os.Args[0], "-test.run=^"+t.Name()+"$") //nolint:gosec // this test
+	again := unshare(os.Args[0], "-test.run=^"+t.Name()+"$")
 	again.Env = append(os.Environ(), marker+"=1")
 	if out, err := again.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
@@ -28,7 +60,7 @@ func InMountNamespace(t *testing.T) bool {
 }
 
 // Mount bind-mounts a file or directory at target until the test ends, like a container volume. Call it only if
-// [InMountNamespace] returned true.
+// [InMountNamespace] or [InNetworkNamespace] returned true.
 func Mount(t *testing.T, source, target string) {
 	t.Helper()
 	if err := syscall.Mount(source, target, "", syscall.MS_BIND, ""); err != nil {

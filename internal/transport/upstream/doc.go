@@ -6,7 +6,7 @@
 //
 // The package knows nothing about HTTP and never resends data. It has no active health checks and relies on request
 // outcomes instead. If an instance closes every connection after one response, the pool stops reusing its connections;
-// see reuse.go.
+// see reuse.go. A connection to a Docker container is used only once DNS has confirmed its address; see docker.go.
 //
 // # When an instance is skipped
 //
