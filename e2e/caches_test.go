@@ -43,7 +43,7 @@ func TestCaches_DoNotShareResponsesBetweenCustomers(t *testing.T) {
 	}))
 	t.Cleanup(api.Close)
 
-	const routes = "routes: {/public: {auth: off}, /rest: {auth: required, key_header: apikey}}"
+	const routes = "routes: {/public: {auth: off}, /maybe: {auth: optional}, /rest: {auth: required, key_header: apikey}}"
 	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", routes)})
 
 	for name, startCache := range caches {
@@ -54,6 +54,12 @@ func TestCaches_DoNotShareResponsesBetweenCustomers(t *testing.T) {
 				first := visitor.Do(harness.Get("/public?cache=max-age%3D60"))
 				return first.Status == http.StatusOK && visitor.Do(first.Request).Body == first.Body
 			})
+
+			anonymous := visitor.Do(harness.Get("/maybe?cache=max-age%3D60"))
+			customer := uuid.New()
+			if got := cache.ClientWith(t, g.Client(t, customer).Credential).Do(harness.Get("/maybe?cache=max-age%3D60")); !strings.HasSuffix(got.Body, customer.String()) {
+				t.Errorf("with a key, after an anonymous request got %q: got %q, want project %s's response", anonymous.Body, got.Body, customer)
+			}
 
 			for _, c := range []struct{ header, prefix, target string }{
 				{"Apikey", "", "/rest?cache=max-age%3D60"},

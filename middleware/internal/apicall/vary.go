@@ -2,26 +2,36 @@ package apicall
 
 import (
 	"bytes"
+	"maps"
 	"slices"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/headerrules"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
 // VaryByCredential adds the headers that can carry the request's credential to the response's Vary header, so that a
-// shared cache doesn't serve one caller's response to another. keyHeader is the route's key_header, if it has one.
-func VaryByCredential(r *request.Record, to *fasthttp.ResponseHeader, sent *fasthttp.RequestHeader, keyHeader string) {
+// shared cache doesn't serve one caller's response to another.
+//
+// The headers depend on the route rather than on what was sent, because a cache goes by the Vary of the response that it
+// stored: without it, an anonymous response would be served to callers who are logged in.
+func VaryByCredential(r *request.Record, to *fasthttp.ResponseHeader, route *policy.Route) {
+	isIdentified := r.ProjectID != "" // with auth: off, by a fence or a guard
+	if route.Auth == configs.ProxyAuthOff && !isIdentified {
+		return
+	}
+
 	// RFC 9111 forbids sharing the response to a request with Authorization unless it's public, but nginx shares it.
-	isAuthorized := r.ProjectID != "" && len(sent.Peek(fiber.HeaderAuthorization)) > 0
-	if isAuthorized && !slices.ContainsFunc(to.PeekAll(fiber.HeaderCacheControl), allowsSharing) {
+	if !r.Terms.IsPreflight && !slices.ContainsFunc(to.PeekAll(fiber.HeaderCacheControl), allowsSharing) {
 		AddVary(to, fiber.HeaderAuthorization)
 	}
 
-	if keyHeader != "" {
-		AddVary(to, keyHeader)
+	if route.KeyHeader != "" {
+		AddVary(to, route.KeyHeader)
 	}
 }
 
@@ -53,8 +63,30 @@ func AddVary(to *fasthttp.ResponseHeader, name string) {
 		vary = []byte("*") // "*" already covers every header, and nginx recognizes it only as the sole value
 	}
 
-	if len(lists) > 1 { // Del reorders the other headers, so call it only when needed
-		to.Del(fiber.HeaderVary)
+	if len(lists) > 1 {
+		deleteVary(to)
 	}
 	to.SetBytesV(fiber.HeaderVary, vary)
+}
+
+// deleteVary removes the Vary headers. Del shuffles the other headers, but the order of those with the same name
+// matters, so it adds these again. fasthttp stores cookies separately.
+func deleteVary(from *fasthttp.ResponseHeader) {
+	values := map[string][]string{}
+	for name, value := range from.All() {
+		if !request.IsHeader(name, fiber.HeaderVary) && !request.IsHeader(name, fiber.HeaderSetCookie) {
+			values[string(name)] = append(values[string(name)], string(value))
+		}
+	}
+	maps.DeleteFunc(values, func(_ string, all []string) bool { return len(all) == 1 })
+
+	from.Del(fiber.HeaderVary)
+	for name := range values {
+		from.Del(name)
+	}
+	for name, all := range values {
+		for _, value := range all {
+			from.Add(name, value)
+		}
+	}
 }

@@ -63,7 +63,8 @@ func (g *guardedRequest) stripPreflight(response *fasthttp.Response, status int)
 
 // finishForBrowsers adds the Vary and CORS headers to the host's response.
 func (g *guardedRequest) finishForBrowsers(response *fasthttp.Response, status int) {
-	apicall.VaryByCredential(g.record, &response.Header, &g.request.Request.Header, g.route.KeyHeader)
+	route := g.rules.Of(g.route)
+	apicall.VaryByCredential(g.record, &response.Header, &route)
 	if !g.rules.IsGuardOnly {
 		g.setCORSHeaders(response, g.route.CORS.Value, status)
 	}

@@ -23,7 +23,7 @@ func startCompressing(t *testing.T, response string) *gateway {
 		readHead(bufio.NewReader(conn))
 		_, _ = io.WriteString(conn, response)
 	}))
-	g.setPolicy("compress: true")
+	g.setPolicy("{compress: true, routes: {/: {auth: off}}}") // the route adds nothing to Vary
 	return g
 }
 

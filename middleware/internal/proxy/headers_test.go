@@ -29,7 +29,7 @@ func TestHeaders_PassBothWays(t *testing.T) {
 		"Received-Cookie": `a="b c"; d; e=f;;|g=h`, "Received-User-Agent": "ü", "Received-Accept": "a|b", "Received-Accept-Encoding": "gzip",
 		"Received-X-Empty": "", "Received-Content-Type": "q", "Received-Referer": "http://x",
 		"Received-X-Http-Method-Override": "DELETE", "Received-X-Original-Filename": "a.txt",
-		"Set-Cookie": "a=1; Path=/|a=2; Path=/b", "Content-Type": "x/y; z", "Server": "up", "Vary": "a|b", "Content-Encoding": "x, y",
+		"Set-Cookie": "a=1; Path=/|a=2; Path=/b", "Content-Type": "x/y; z", "Server": "up", "Vary": "a, b, Authorization", "Content-Encoding": "x, y",
 		"Cache-Control": "no-cache", "Www-Authenticate": "Basic|Digest",
 	} {
 		if values, found := response.Header[name]; !found || strings.Join(values, "|") != want {

@@ -103,7 +103,7 @@ func (x *exchange) setHeaders() {
 	// then, a WebSocket's response head has already been built.
 	headerrules.AddFixed(to, x.route.routeSet.policy)
 
-	apicall.VaryByCredential(x.record, to, &x.client.Request.Header, x.route.KeyHeader)
+	apicall.VaryByCredential(x.record, to, &x.route.Effective)
 	varyByHooks(to, x.hookState)
 	apicall.SetCORSHeaders(to, x.route.CORS.Value, x.origin, x.response.status)
 

@@ -9,16 +9,16 @@ import (
 func TestVary_IncludesTheKeyHeader(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) { w.Header()["Vary"] = r.Header["Send"] }))
-	g.setPolicy("routes: {/: {auth: optional}, /rest: {auth: optional, key_header: X_Api-Key}}")
+	g.setPolicy("routes: {/: {auth: off}, /rest: {auth: optional, key_header: X_Api-Key}}")
 
 	for _, c := range []struct {
 		path string
 		sent []string
 		want string
 	}{
-		{"/rest", nil, "X_Api-Key"},
-		{"/rest", []string{"Send: Origin,Accept", "Send: Cookie"}, "Origin, Accept, Cookie, X_Api-Key"},
-		{"/rest", []string{"Send: x_api-key, Origin"}, "Origin, X_Api-Key"},
+		{"/rest", nil, "Authorization, X_Api-Key"},
+		{"/rest", []string{"Send: Origin,Accept", "Send: Cookie"}, "Origin, Accept, Cookie, Authorization, X_Api-Key"},
+		{"/rest", []string{"Send: x_api-key, Origin"}, "Origin, Authorization, X_Api-Key"},
 		{"/rest", []string{"Send: *", "Send: Origin"}, "*"},
 		{"/other", []string{"Send: Origin", "Send: Cookie"}, "Origin | Cookie"},
 	} {
