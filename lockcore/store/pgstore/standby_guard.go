@@ -31,9 +31,10 @@ const asyncStandbyRemedy = "add the standby to synchronous_standby_names, which 
 const disconnectedStandbyWarning = "PostgreSQL's asynchronous standby has disconnected, and promoting it could give a lock two owners. " +
 	"Acquires will get 503 if it returns and isn't synchronous. If it's gone for good, this warning ends when the gateway restarts"
 
-// backupTools is a regular expression, for both Go and PostgreSQL, that matches the default application names of backup
-// tools. The pg_probackup tool uses the name of its executable, which may include a version.
-const backupTools = `pg_basebackup|pg_receivewal|barman_\w+|pg_probackup[\w.-]*|pghoard|pgmoneta|wal-g`
+// backupTools is a regular expression, for both Go and PostgreSQL, that matches the application names of backup tools.
+// The first four may have a suffix, such as a version or a server's name. The others must match exactly, because a
+// standby that they restored may be named after them.
+const backupTools = `(pg_basebackup|pg_receivewal|barman_|pg_probackup).*|pghoard|pgmoneta|wal-g`
 
 // findStandbys selects the fields of a replication. An unprivileged user sees little more than the application name of
 // a replication connection, so backup tools are recognized by that. Pghoard's own WAL receiver and older versions of

@@ -170,7 +170,10 @@ func TestStandbyGuard_IgnoresSubscribersAndBackups(t *testing.T) {
 	primary.StartBackup(t)
 	primary.Until(t, "SELECT FROM pg_stat_replication HAVING count(*) = 2")
 
-	for _, name := range []string{"pg_basebackup", "barman_receive_wal", "pg_probackup", "pg_probackup-17", "pgmoneta", "wal-g", "pghoard", ""} {
+	for _, name := range []string{
+		"pg_basebackup", "pg_receivewal_s3", "barman_receive_wal", "barman_receive_wal-db1", "pg_probackup", "pg_probackup-17",
+		"pgmoneta", "wal-g", "pghoard", "",
+	} {
 		replicateAs(t, primary, name)
 	}
 	start(t, primary.URL()).wantAllWell("alongside a logical subscriber and backup tools")
