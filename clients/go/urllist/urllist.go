@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"unicode"
 )
 
 const advice = "has to look like https://api.example.com"
@@ -41,7 +42,7 @@ func Parse(text string) ([]string, error) {
 		switch {
 		case anotherURL.MatchString(entry):
 			return nil, errors.New("invalid gateway URL: separate several URLs with commas")
-		case !ok:
+		case !ok || (len(entries) > 1 && looksMistyped(u, entry)):
 			return nil, fmt.Errorf("invalid gateway URL: %s %s", name, advice)
 		case i > 0 && u.Scheme != scheme:
 			return nil, fmt.Errorf("invalid gateway URL: %s uses %s, but entry 1 uses %s: "+
@@ -75,4 +76,10 @@ func parseEntry(entry string) (u *url.URL, ok bool) {
 		_, err = strconv.ParseUint(u.Port(), 10, 16)
 	}
 	return u, err == nil && u.Host != "" && defaultPorts[u.Scheme] != ""
+}
+
+// looksMistyped reports whether a URL lacks its hostname, as with an unset variable, or is followed by other text, such
+// as a key. A single URL is tried at once, but in a list the mistake would stay hidden until another gateway fails.
+func looksMistyped(u *url.URL, entry string) bool {
+	return u.Hostname() == "" || strings.ContainsFunc(entry, unicode.IsSpace)
 }
