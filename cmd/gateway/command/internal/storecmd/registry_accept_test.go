@@ -1,6 +1,8 @@
 package storecmd
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"strings"
 	"testing"
@@ -43,4 +45,14 @@ func TestRegistryAccept_AfterRestoringAFile(t *testing.T) {
 	s.Succeeds("status")
 	restart(func() error { return nil })
 	s.Succeeds("status")
+}
+
+func TestRegistryAccept_UsesTheNextGatewayOfAList(t *testing.T) {
+	t.Parallel()
+	_, s := clitest.StartRegistry(t, app, nil)
+	cutOff := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
+	defer cutOff.Close()
+
+	s.Environ["LOCKS_URL"] = cutOff.URL + "," + s.Environ["LOCKS_URL"]
+	s.Succeeds("registry accept", "changed to the gateway", "nothing was accepted")
 }
