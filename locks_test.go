@@ -220,8 +220,9 @@ func TestClose_LetsAJobFinishAndWaitForAnotherLock(t *testing.T) {
 	start := restartable(t, "GATEWAY_SHUTDOWN_TIMEOUT=2m")
 	s, app := start(), newApp(fiber.Config{})
 	s.Protect(app)
+	app.Get("/", func(c *fiber.Ctx) error { return c.Send(make([]byte, 32<<20)) })
 	s.url = serveApp(t, app)
-	s.want(http.StatusUnauthorized, "GET /", "")
+	s.open("GET /", s.Key(auth.Grant{}), nil) // a stalled download, which must not cut the job short
 
 	client := s.Locks(s.Project)
 	holder := holdForAnHour(t, client, "cart")
@@ -233,13 +234,15 @@ func TestClose_LetsAJobFinishAndWaitForAnotherLock(t *testing.T) {
 	})
 	testkit.Eventually(t, "the job waits for its second lock", func() bool { return lockOf(t, client, "cart").Waiting == 1 })
 
-	stopped := inBackground(func() error { return app.ShutdownWithTimeout(time.Minute) })
+	stopped := inBackground(func() error { return app.ShutdownWithTimeout(time.Millisecond) })
 	testkit.Eventually(t, "new calls are refused", func() bool {
 		return errors.Is(client.WithLock(t.Context(), "free", doNothing), locks.ErrClosed)
 	})
 	must(t, client.ReleaseDetached(t.Context(), holder))
 	must(t, testkit.Receive(t, job, "the job to finish"))
-	must(t, testkit.Receive(t, stopped, "the app to stop"))
+	if err := testkit.Receive(t, stopped, "the app to stop"); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("ShutdownWithTimeout: got %v, want a timeout because of the download", err)
+	}
 
 	run, err := start().Locks(s.Project).Once(t.Context(), "job", time.Hour, doNothing, locks.Wait(0))
 	if err != nil || run.Ran {

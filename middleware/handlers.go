@@ -49,5 +49,5 @@ func (p *RequestPath) GuardFor(needs *policy.Requirement, admitted AdmittedFunc)
 // their streams.
 func (p *RequestPath) CloseHandlers(ctx context.Context) { p.embedded.Close(ctx) }
 
-// HasRunningHandlers reports whether any request behind Protect or a guard has yet to be billed and audited.
-func (p *RequestPath) HasRunningHandlers() bool { return p.embedded.IsBusy() }
+// HasRunningHandlers reports whether any handler behind Protect or a guard has yet to return.
+func (p *RequestPath) HasRunningHandlers() bool { return p.embedded.HasRunningHandlers() }

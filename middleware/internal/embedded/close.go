@@ -49,5 +49,6 @@ func (e Handlers) Close(ctx context.Context) {
 	e.endStreams()
 }
 
-// IsBusy reports whether any guarded request has yet to be billed and audited.
-func (e Handlers) IsBusy() bool { return e.shared.requests.count.Load() > 0 }
+// HasRunningHandlers reports whether the host's handlers are at work on a guarded request. A response that is merely
+// being sent doesn't count.
+func (e Handlers) HasRunningHandlers() bool { return e.shared.running.Load() > 0 }

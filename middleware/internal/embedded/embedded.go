@@ -41,6 +41,7 @@ type hostState struct {
 	routes    atomic.Pointer[hostRoutes]
 	reloading sync.Mutex // held while routes is replaced
 	requests  hostRequests
+	running   atomic.Int64 // how many of the requests are in the host's handlers
 	streams   hostStreams
 	spool     *spool.Spool
 

@@ -159,6 +159,9 @@ type guardedRequest struct {
 // run calls the handlers after the first checkpoint and records the status that the host is expected to send.
 func (g *guardedRequest) run(host *fiber.Ctx, next fiber.Handler) error {
 	g.isRunning = true
+	g.first.shared.running.Add(1)
+	defer g.first.shared.running.Add(-1)
+
 	g.request.SetStatusCode(fiber.StatusInternalServerError) // reported if a handler panics
 	watchForReset(host.Response())
 	if meter := g.first.Locks.Usage; meter != nil && g.record.Caller.Project != uuid.Nil {
