@@ -35,7 +35,7 @@ func newRenderingSite(t *testing.T, policyText string, handler fiber.ErrorHandle
 func redirectToLogin(c *fiber.Ctx, _ error) error {
 	c.Cookie(&fiber.Cookie{Name: "next", Value: c.OriginalURL()})
 	c.ClearCookie("session")
-	return c.Redirect("/login")
+	return c.RedirectToRoute("login", nil)
 }
 
 func TestErrorHandler_RedirectsButIsAuditedAsTheRefusal(t *testing.T) {
@@ -43,6 +43,7 @@ func TestErrorHandler_RedirectsButIsAuditedAsTheRefusal(t *testing.T) {
 	eachCheckpoint(t, func(t *testing.T, add func(*site, *fiber.App)) {
 		s, app := newRenderingSite(t, "", redirectToLogin), newApp(fiber.Config{})
 		add(s, app)
+		app.Get("/login", sendOK).Name("login")
 		app.Get("/cart", sendOK)
 		app.Get("/admin", s.GuardFor(policy.Requirement{Roles: []auth.Kind{auth.AuthUser}}), sendOK)
 		s.url = serveApp(t, app)

@@ -31,8 +31,8 @@ var ErrDeclined = errors.New("the refusal was returned unchanged")
 
 var errRestarted = errors.New("ErrorHandler can't restart the routing")
 
-// renderer runs a RenderFunc on a copy of the request, in an app without routes. On the host's own context, a call to
-// Next would run the handler that the gateway has just refused.
+// renderer runs a RenderFunc on a copy of the request, in an app without the host's handlers. On the host's own context, a
+// call to Next would run the handler that the gateway has just refused.
 type renderer struct {
 	render  RenderFunc
 	routers sync.Map      // a fasthttp.RequestHandler for each *fiber.App
@@ -125,9 +125,22 @@ func (r *renderer) routerFor(host *fiber.App) fasthttp.RequestHandler {
 
 		app := fiber.New(config)
 		app.Use(r.handle)
+		copyRouteNames(host, app)
 		router, _ = r.routers.LoadOrStore(host, app.Handler())
 	}
 	return router.(fasthttp.RequestHandler) //nolint:errcheck // the map has nothing else
+}
+
+// copyRouteNames lets RedirectToRoute and GetRouteURL find the host's named routes in another app, without their handlers.
+func copyRouteNames(host, to *fiber.App) {
+	stackMu.Lock()
+	defer stackMu.Unlock()
+
+	for _, route := range host.GetRoutes() {
+		if route.Name != "" {
+			to.Add(route.Method, route.Path, (*fiber.Ctx).Next).Name(route.Name)
+		}
+	}
 }
 
 func (r *renderer) handle(c *fiber.Ctx) error {
