@@ -221,6 +221,7 @@ func TestGuard_OnlyAmbiguousPathsAreRefused(t *testing.T) {
 		app.Get("/api/:name", sendOK)
 		app.Use("/api", passOn)
 		app.Get("/api-docs", sendOK)
+		app.Get("/unfinished", nil) // Fiber panics only if it's requested
 		app.Use(func(c *fiber.Ctx) error { return c.SendStatus(http.StatusNotFound) })
 		s.url = serveApp(t, app)
 
@@ -237,6 +238,24 @@ func TestGuard_OnlyAmbiguousPathsAreRefused(t *testing.T) {
 		}
 		s.want(http.StatusNoContent, "OPTIONS /packages/a%2Fb", "", "Origin", "http://app.test", "Access-Control-Request-Method", "GET")
 		s.want(http.StatusOK, "GET /locks/%61", s.Key(auth.Grant{}))
+	})
+}
+
+func TestGuard_TrailingSlashesWithStrictRouting(t *testing.T) {
+	t.Parallel()
+	eachEntry(t, fiber.Config{StrictRouting: true}, func(t *testing.T, s *site, app *fiber.App) {
+		dir := membersDir(t)
+		must(t, os.WriteFile(filepath.Join(dir, "members", "index.html"), []byte("private"), 0o600))
+		app.Use("/members/", s.Guard())
+		app.Static("/", dir)
+		app.Get("/docs/:version", sendOK)
+		app.Get("/docs/:version/", sendOK)
+		s.url = serveApp(t, app)
+
+		for path, want := range map[string]int{"/members/": 401, "/members": 404, "/docs/v1.2": 200, "/docs/v1.2/": 200} {
+			s.want(want, "GET "+path, "")
+		}
+		s.want(http.StatusOK, "GET /members/", s.Key(auth.Grant{}))
 	})
 }
 

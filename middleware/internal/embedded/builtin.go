@@ -30,7 +30,12 @@ var fiberSource = regexp.MustCompile(`gofiber/fiber/v2(?:@[^/]+)?/(.+)$`)
 // builtinOf recognizes a handler by the file that defines it. Unlike its name, that doesn't depend on inlining, and the
 // gateway doesn't have to link the package. It can't see through the host's own wrappers.
 func builtinOf(handler fiber.Handler) builtin {
-	code := runtime.FuncForPC(codeOf(originalOf(handler)))
+	handler = originalOf(handler)
+	if handler == nil { // Fiber accepts that, as long as no request reaches it
+		return builtinNone
+	}
+
+	code := runtime.FuncForPC(codeOf(handler))
 	file, _ := code.FileLine(code.Entry())
 	match := fiberSource.FindStringSubmatch(file)
 	if match == nil {

@@ -165,11 +165,12 @@ func (p *checkpoint) checkReading(next fiber.Handler, r *hostRoute) fiber.Handle
 			return next(host)
 		}
 
-		if mayServeFiles && !r.isSafeForFiles(host.Path()) {
-			if kind.servesFiles() {
-				// Act as if there were no such file, because a later route may want the request.
-				return host.Next()
-			}
+		isUnsafe := mayServeFiles && !r.isSafeForFiles(host.Path())
+		if kind.servesFiles() && (isUnsafe || r.indexSkipsEarlierRoute(host.Path())) {
+			// Act as if there were no such file, because a later route may want the request.
+			return host.Next()
+		}
+		if isUnsafe {
 			return p.reject(host, apicall.ErrAmbiguousPath)
 		}
 
@@ -191,11 +192,28 @@ func (r *hostRoute) isSafeForFiles(p string) bool {
 	return isBelow(p, leadOf(r.route.Path)) && splitAtPrefix(p, r.route.Path) == p
 }
 
+// indexSkipsEarlierRoute reports whether a path names a directory that an earlier route covers only with its trailing
+// slash. Fiber's file servers send the index of /members/ for /members too, even with StrictRouting.
+func (r *hostRoute) indexSkipsEarlierRoute(p string) bool {
+	if !r.pattern.isStrict || strings.HasSuffix(p, "/") {
+		return false
+	}
+
+	directory := p + "/"
+	return slices.ContainsFunc(r.earlier, func(e *hostRoute) bool {
+		return e.pattern.isWide() && e.pattern.matches(directory) && !e.pattern.matches(p)
+	})
+}
+
 // skipsEarlierRoute reports whether a handler of r might read a path as one for which Fiber would have run an earlier
 // route that it didn't run. escapedRoutes are the earlier routes that were registered with escapes.
 func (r *hostRoute) skipsEarlierRoute(p string, escapedRoutes []*hostRoute) bool {
 	split := splitAtPrefix(p, r.route.Path)
 	reading := fileReading(split)
+	if !r.pattern.isWide() && strings.TrimSuffix(p, "/") == reading { // the slash is part of the route, not of a file's name
+		reading = p
+	}
+
 	candidates := r.earlier
 	if reading == p {
 		candidates = escapedRoutes
