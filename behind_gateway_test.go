@@ -3,6 +3,7 @@ package gateway_test
 import (
 	"cmp"
 	"context"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -154,6 +155,29 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// The app doesn't trust the gateway as a proxy, so it sees one address for all clients.
+func TestBehindAGateway_ClientsDoNotShareAPerIPLimit(t *testing.T) {
+	t.Parallel()
+	testkit.LinuxOnly(t, "the clients use several loopback addresses")
+	const policy = "routes: {/: {auth: off, ip_requests_per_minute: 1}}"
+	store := redistest.Start(t).URL()
+	both := startChain(t, store, policy, store, policy)
+	defer both.stop()
+
+	for _, last := range []byte{2, 3, 4} {
+		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, last)}}
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, both.front.url+"/login", nil)
+		must(t, err)
+		response, err := (&http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true}).RoundTrip(request)
+		must(t, err)
+
+		if body := readAll(t, response); response.StatusCode != http.StatusOK {
+			t.Errorf("the first request from 127.0.0.%d: got %d %s, want 200", last, response.StatusCode, body)
+		}
+		must(t, response.Body.Close())
 	}
 }
 

@@ -4,6 +4,9 @@ import (
 	"encoding/binary"
 	"hash/fnv"
 	"slices"
+	"strconv"
+
+	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/policy/limitdef"
 	"github.com/project-locks/gateway/internal/quota/stamp"
@@ -12,38 +15,39 @@ import (
 
 // This file keeps a request from being counted twice if it passes a gateway and then an app; see package stamp.
 
-var burstID = (&limit{Limit: burst}).id()
+var burstID = counterID(&burst, "", false)
 
-// id identifies the limit's counter within a project, whatever number a policy allows.
-func (l *limit) id() uint32 {
-	kind := []byte{byte(l.Owner), byte(l.Unit), byte(l.Kind), 0}
-	if l.scopeIsGroup {
-		kind[len(kind)-1] = 1
-	}
+// counterID identifies a limit's counter within a project, whatever number a policy allows.
+func counterID(kind *limitdef.Limit, scope string, isGroup bool) uint32 {
+	b := append(make([]byte, 0, 16), byte(kind.Owner), byte(kind.Unit), byte(kind.Kind))
+	b = binary.AppendVarint(b, int64(kind.Period))
+	b = strconv.AppendBool(b, isGroup)
 
 	hash := fnv.New32a()
-	_, _ = hash.Write(kind)
-	_, _ = hash.Write(binary.AppendVarint(make([]byte, 0, binary.MaxVarintLen64), int64(l.Period)))
-	_, _ = hash.Write([]byte(l.scope))
+	_, _ = hash.Write(b)
+	_, _ = hash.Write([]byte(scope))
 	return hash.Sum32()
 }
 
-// isTallied reports whether an app can skip the limit. Each process has its own per-IP counters, and a free request
-// takes nothing from a limit on credits.
-func (l *limit) isTallied() bool { return l.Owner != limitdef.Address && l.need > 0 }
+func (k *check) counterOf(l *limit) uint32 {
+	if l.Owner == limitdef.Address {
+		return counterID(&l.Limit, k.Terms.AddressFrom, false)
+	}
+	return counterID(&l.Limit, l.scope, l.scopeIsGroup)
+}
 
 // writeTally fills in k.Tally for an admitted request.
 func (k *check) writeTally(all limits) {
 	t := k.Tally
 	t.Project = k.Caller.Project
-	t.IsBilled = k.Meter != nil && !k.Terms.Unbilled
+	t.IsBilled = t.Project != uuid.Nil && k.Meter != nil && !k.Terms.Unbilled
 	t.IsPriced = t.IsBilled && k.Terms.Cost > 0
 
 	t.Counts = t.Counts[:0]
 	for i := range all {
-		if l := &all[i]; l.isTallied() {
+		if l := &all[i]; l.need > 0 { // a free request takes nothing from a limit on credits
 			// Cap the count, so that an app with the same limit never refuses what this gateway has admitted.
-			t.Counts = append(t.Counts, stamp.Count{Limit: l.id(), Used: min(l.used, l.allowed)})
+			t.Counts = append(t.Counts, stamp.Count{Limit: k.counterOf(l), Used: min(l.used, l.allowed)})
 		}
 	}
 	if k.hasBurst() {
@@ -61,14 +65,11 @@ func (k *check) skipCounted(all limits) (remaining limits, err error) {
 	k.skipsBurst = hasBurst && size <= k.Policy.Burst
 
 	remaining = slices.DeleteFunc(all, func(l limit) bool {
-		used, isCounted := k.Counted.Used(l.id())
-		if !isCounted || !l.isTallied() {
-			return false
-		}
+		used, isCounted := k.Counted.Used(k.counterOf(&l))
 		if used > l.allowed && err == nil {
 			err = k.refuseByTally(l, used)
 		}
-		return true
+		return isCounted
 	})
 	return remaining, err
 }

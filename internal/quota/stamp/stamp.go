@@ -24,7 +24,7 @@ import (
 
 // Tally is what a gateway has counted for a request, or will once it has the response.
 type Tally struct {
-	Project  uuid.UUID // uuid.Nil if nothing was counted
+	Project  uuid.UUID // uuid.Nil for an anonymous request
 	IsBilled bool      // true if the request is recorded as usage
 	IsPriced bool      // true if its credits are recorded too
 	Counts   []Count
@@ -35,6 +35,9 @@ type Count struct {
 	Limit uint32 // identifies the limit's counter within the project
 	Used  int64
 }
+
+// IsEmpty reports whether nothing was counted.
+func (t *Tally) IsEmpty() bool { return t.Project == uuid.Nil && len(t.Counts) == 0 }
 
 // Used returns the count of a limit, if the tally has one.
 func (t *Tally) Used(limit uint32) (used int64, isCounted bool) {

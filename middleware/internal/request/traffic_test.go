@@ -50,6 +50,12 @@ func TestStatus_ReportsOnlyFaultsThatAffectCustomers(t *testing.T) {
 		}
 	}
 
+	failsBehindAGateway := func(r *request.Record) int { // that gateway reports the failure
+		r.IsGuarded = true
+		r.Tally.Project = r.Caller.Project
+		return http.StatusInternalServerError
+	}
+
 	sent := 0
 	// cached serves every fifth request. The other requests hang until their clients disconnect after the given time.
 	cached := func(patience time.Duration) api {
@@ -85,6 +91,7 @@ func TestStatus_ReportsOnlyFaultsThatAffectCustomers(t *testing.T) {
 		"the API hangs":       {api: respondWith(eventcode.StatusClientLeft), want: "the clients disconnected"},
 		"no quota":            {api: ownError(http.StatusServiceUnavailable, protocol.CodeQuotaUnavailable), want: `the gateway responded with 503 "An error."`},
 		"no audit log":        {api: ownError(http.StatusServiceUnavailable, request.CodeAuditUnavailable), want: "Follow the advice in the notice about the audit log"},
+		"behind a gateway":    {api: failsBehindAGateway},
 		"shutting down":       {api: ownError(http.StatusServiceUnavailable, eventcode.ShuttingDown)},
 		"too many uploads":    {api: ownError(http.StatusServiceUnavailable, eventcode.TooManyUploads)},
 		"unlisted anon":       {kind: auth.Anon, policy: "unlisted_projects: deny\nprojects: {" + uuid.NewString() + ": {}}", want: "list of allowed projects"},
