@@ -91,7 +91,7 @@ func (r *replication) warning() string {
 		return oneReplicaWarning
 	case state.hasSpare() && r.forbidsWait.Load():
 		return forbiddenWaitWarning
-	case r.isTooFarBehind():
+	case r.excusesLag():
 		return laggingWarning
 	}
 	return ""

@@ -34,7 +34,7 @@ var replicasScript = clockScript + replicasSource
 // have been dropped too, so that also counts as silence.
 //
 // Lagging replicas confirm nothing in time, so waiting would cost every holder its lock. Their reports prove that they
-// still follow this primary, so none of them has been promoted.
+// still follow this primary, so none of them has been promoted. replication_slow.go covers a lag too small for this state.
 //
 // replicas.lua applies the rule and records the state on the primary, where a restarted gateway finds it.
 type replicaState string
@@ -73,6 +73,7 @@ type replication struct {
 	redirected  wait.LastTime // time of the last check that Redis redirected to another node
 	forbidsWait atomic.Bool   // true if Redis refused the last WAIT command
 	missedWait  atomic.Bool   // true if the last WAIT command ended without a confirmation
+	misses      missStreak    // see noteWait
 	loggedLag   wait.LastTime // when laggingWarning was last logged
 }
 
@@ -104,6 +105,9 @@ func (r *replication) watchedID() string {
 // replicas may still confirm in time.
 func (r *replication) isTooFarBehind() bool { return r.state() == lagging && r.missedWait.Load() }
 
+// excusesLag reports whether lock operations go on unconfirmed because the replicas are behind.
+func (r *replication) excusesLag() bool { return r.isTooFarBehind() || r.misses.isLong() }
+
 // shouldWait reports whether the next pipeline should wait for a replica. An idle gateway waits even if the replicas
 // were lagging, because they may have caught up and been cut off since. If they still lag, the check excuses them.
 func (r *replication) shouldWait() bool {
@@ -114,11 +118,12 @@ func (r *replication) shouldWait() bool {
 }
 
 // isCheckDue reports whether the next pipeline should carry a check. In the silent state every one does, so that its
-// errors can include the remedy and so that the remedy works immediately. So does every pipeline that waits for lagging
-// replicas, because only a check can excuse them.
+// errors can include the remedy and so that the remedy works immediately. So does every pipeline that waits for replicas
+// that are behind, because only a check can excuse them.
 func (r *replication) isCheckDue() bool {
 	state := r.state()
-	return !r.checked.IsWithin(checkInterval) || state == silent || (state == lagging && r.shouldWait())
+	areBehind := state == lagging || r.missedWait.Load()
+	return !r.checked.IsWithin(checkInterval) || state == silent || (areBehind && r.shouldWait())
 }
 
 // replicasNeeded returns how many replicas have to confirm the next lock operation on a primary.
@@ -200,7 +205,8 @@ func (r *replication) update(c *confirmation) {
 func (s *redisStore) noteConfirmation(addr string, c *confirmation) {
 	known := s.replicationAt(addr)
 	known.update(c)
-	if !known.isTooFarBehind() || !known.loggedLag.OncePer(time.Minute) {
+	known.noteWait(c, time.Now())
+	if !known.excusesLag() || !known.loggedLag.OncePer(time.Minute) {
 		return
 	}
 

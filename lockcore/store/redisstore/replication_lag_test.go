@@ -39,7 +39,8 @@ func startLagging(t *testing.T) laggingShard {
 	}
 	testkit.Eventually(t, "a renewal succeeds although the replicas lag", func() bool {
 		time.Sleep(checkInterval)
-		return decideUnblocked(t, l.store, l.holder.call(lockcore.Renew), l.primary) == nil
+		err := decideUnblocked(t, l.store, l.holder.call(lockcore.Renew), l.primary)
+		return err == nil && l.store.replicationAt("").state() == lagging
 	})
 	return l
 }
