@@ -161,10 +161,6 @@ func (l Locks) auditAndDecide(c *fiber.Ctx, caller *request.Caller, charge ratel
 // admitToLocks runs the checks that precede the quota check. It returns the caller and the quota charge to apply.
 func (l Locks) admitToLocks(c *fiber.Ctx, operation string) (caller request.Caller, charge ratelimit.Charge, err error) {
 	r := request.RecordOf(c.Context())
-	if r == nil {
-		return caller, charge, request.ErrForeignApp
-	}
-
 	request.SetHeader(c.Context(), fiber.HeaderCacheControl, "no-store")
 	r.Audit = l.Audit
 	r.SetLock(operation, c.Params("key"))

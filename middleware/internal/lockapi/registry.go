@@ -24,10 +24,6 @@ import (
 // quotas.
 func (l Locks) serveRegistry(c *fiber.Ctx) error {
 	r := request.RecordOf(c.Context())
-	if r == nil {
-		return request.ErrForeignApp
-	}
-
 	request.SetHeader(c.Context(), fiber.HeaderCacheControl, "no-store")
 	r.Audit = l.Audit
 	r.Operation = audit.Registry

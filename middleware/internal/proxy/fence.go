@@ -1,13 +1,5 @@
 package proxy
 
-import "github.com/project-locks/gateway/internal/protocol"
-
-// A fenced request is forwarded only while its sender holds the named lock. The upstream then receives both of these headers.
-const (
-	HeaderFence        = protocol.HeaderFence
-	HeaderFenceExpires = protocol.HeaderFenceExpires // when the lease expires
-)
-
 // recheckBeforeSend verifies the filters, the lock and the fence immediately before each attempt, after all waiting is
 // over. Nothing slow may run between the fence check and the send.
 func (x *exchange) recheckBeforeSend() error {

@@ -14,12 +14,11 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/protocol"
-	"github.com/project-locks/gateway/middleware/internal/proxy"
 )
 
-var identityHeaders = []string{proxy.HeaderProjectID, proxy.HeaderRole, proxy.HeaderKeyID, proxy.HeaderUserID}
+var identityHeaders = []string{protocol.HeaderProjectID, protocol.HeaderRole, protocol.HeaderKeyID, protocol.HeaderUserID}
 
-var restrictionHeaders = []string{proxy.HeaderPermissions, proxy.HeaderExpires, proxy.HeaderSuspended, proxy.HeaderIssuer}
+var restrictionHeaders = []string{protocol.HeaderPermissions, protocol.HeaderExpires, protocol.HeaderSuspended, protocol.HeaderIssuer}
 
 // spoofedHeaders returns header lines that claim an identity, using spellings that some upstreams treat as the real
 // header name.

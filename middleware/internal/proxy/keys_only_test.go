@@ -11,13 +11,13 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/middleware/internal/proxy"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 const keyOnlyPolicy = "routes: {/: {auth: %s, key_header: X-Key, key_only: %t}}"
 
 func echoCaller(w http.ResponseWriter, r *http.Request) {
-	_, _ = io.WriteString(w, "as "+r.Header.Get(proxy.HeaderKeyID)+", with "+r.Header.Get("Authorization")) //nolint:gosec // only the test reads it
+	_, _ = io.WriteString(w, "as "+r.Header.Get(protocol.HeaderKeyID)+", with "+r.Header.Get("Authorization")) //nolint:gosec // only the test reads it
 }
 
 func TestKeyOnly_LeavesAuthorizationToTheAPI(t *testing.T) {

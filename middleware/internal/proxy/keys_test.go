@@ -12,7 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/middleware/internal/proxy"
+	"github.com/project-locks/gateway/internal/protocol"
 )
 
 func basic(login string) string {
@@ -22,7 +22,7 @@ func basic(login string) string {
 func TestKeys_AreReadFromWhereTheRouteSpecifies(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.WriteString(w, "as "+r.Header.Get(proxy.HeaderKeyID)+".") //nolint:gosec // only the test reads it
+		_, _ = io.WriteString(w, "as "+r.Header.Get(protocol.HeaderKeyID)+".") //nolint:gosec // only the test reads it
 	}))
 	g.setPolicy(`routes:
   /token: {key_scheme: Token, key_header: X-Key, key_query: api_key}

@@ -64,7 +64,7 @@ func TestRoutes_SelectUpstreamAndPath(t *testing.T) {
 func TestRoutes_CheckCredential(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.WriteString(w, r.Header.Get(proxy.HeaderRole)) //nolint:gosec // no browser reads it
+		_, _ = io.WriteString(w, r.Header.Get(protocol.HeaderRole)) //nolint:gosec // no browser reads it
 	}), func(s *configs.Settings) { s.ProxyAuth = configs.ProxyAuthRequired })
 	g.setPolicy(`routes:
   /off: {auth: off}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/middleware/internal/proxy"
 	"github.com/project-locks/gateway/middleware/internal/proxy/slots"
@@ -250,7 +251,7 @@ func TestAfterAWait_UpstreamGetsTheNewIdentity(t *testing.T) {
 	t.Parallel()
 	keys, token := startIssuer(t)
 	g := startBusyGateway(t, func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.WriteString(w, r.Header.Get(proxy.HeaderPermissions)) //nolint:gosec // only the test reads it
+		_, _ = io.WriteString(w, r.Header.Get(protocol.HeaderPermissions)) //nolint:gosec // only the test reads it
 	}, withCapacityOfOne)
 
 	const issuer = "issuers: {login: {jwks_url: '%s/keys', audience: api, project: %s, role: authenticated, permissions: [%s]}}"

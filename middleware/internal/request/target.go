@@ -2,7 +2,6 @@ package request
 
 import (
 	"bytes"
-	"errors"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -20,18 +19,11 @@ func IsAtOrBelow(target []byte, path string) bool {
 
 // NotFound serves paths that no route matches.
 func NotFound(c *fiber.Ctx) error {
-	if RecordOf(c.Context()) == nil {
-		return ErrForeignApp
-	}
 	if err := CheckFraming(c.Context()); err != nil {
 		return err
 	}
 	return fiber.ErrNotFound
 }
-
-// ErrForeignApp is returned for requests routed by an app that server.NewApp didn't create. Such an app's settings could have
-// altered the lock key.
-var ErrForeignApp = errors.New("this handler needs an app from middleware.New; in any other app, use Gateway.Handler from the gateway package")
 
 // RegistryPath is the path of the registry's endpoints.
 const RegistryPath = calls.Path

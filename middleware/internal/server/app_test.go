@@ -2,14 +2,12 @@ package server_test
 
 import (
 	"crypto/tls"
-	"errors"
 	"io"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/protocol"
@@ -180,22 +178,5 @@ func TestNewApp_WorksWithoutMetrics(t *testing.T) {
 	f.locks.AddRoutes(f.App)
 	if response, body := f.Acquire(); response.StatusCode != http.StatusCreated {
 		t.Errorf("acquire without metrics: got %d %v, want 201", response.StatusCode, body)
-	}
-}
-
-func TestLocks_RejectAppNotCreatedByNewApp(t *testing.T) {
-	f := newFixture(t, requesttest.Released)
-	var got error
-	f.App = fiber.New(fiber.Config{ErrorHandler: func(_ *fiber.Ctx, err error) error {
-		got = err
-		return nil
-	}})
-	f.locks.AddRoutes(f.App)
-	for _, path := range []string{"/locks/a", "/nowhere"} {
-		got = nil
-		f.Send(http.MethodDelete, path, "")
-		if !errors.Is(got, request.ErrForeignApp) || len(f.store.Commands) > 0 {
-			t.Errorf("%s: got error %v and store commands %v, want errForeignApp and no commands", path, got, f.store.Commands)
-		}
 	}
 }
