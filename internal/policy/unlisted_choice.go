@@ -12,7 +12,8 @@ type coverage int
 const (
 	coversNothing coverage = iota
 	coversSome             // only some routes, or each caller separately, which leaves out service-role keys
-	coversAll
+	coversAll              // every request, but only its rate or concurrency
+	coversUsage            // a daily or monthly quota
 )
 
 // requireUnlistedChoice reports an error if deleting a project's entry would lift its limits, unless the file says what
@@ -42,13 +43,22 @@ func (p *parser) requireUnlistedChoice() {
 		}
 	}
 
-	if firstLine > 0 {
-		p.errs.add(locationOf(p.file, firstLine, "projects", first.String()),
-			"this project is limited, but a project without an entry isn't, so deleting the entry would lift its limits; "+
-				`add the top-level line "unlisted_projects: allow" to accept that, `+
-				`or list every project in use, including those that only hold locks, and add "unlisted_projects: deny"`)
+	if firstLine == 0 {
+		return
 	}
+
+	hazard := "this project is limited, but a project without an entry isn't, so deleting the entry would lift its limits"
+	if byPlan[""] == coversAll {
+		hazard = "this project has a daily or monthly quota, but default has none, so deleting the entry would lift its quota"
+	}
+	p.errs.add(locationOf(p.file, firstLine, "projects", first.String()),
+		`%s; add the top-level line "unlisted_projects: allow" to accept that, `+
+			`or list every project in use, including those that only hold locks, and add "unlisted_projects: deny"`, hazard)
 }
+
+// HasQuota reports whether a plan has a daily or monthly quota, including an inherited one. The empty name stands for a
+// project without a plan.
+func (p *Policy) HasQuota(plan string) bool { return coverageOf(p.ExplainPlan(plan)) == coversUsage }
 
 // planCoverage returns the coverage of a plan's limits, including inherited ones. The name may be empty.
 func (p *Policy) planCoverage(name string) coverage {
@@ -67,10 +77,12 @@ func coverageOf(limits []Explanation) coverage {
 	for _, limit := range limits {
 		switch {
 		case !limitsAPI(limit):
+		case limitdef.Of(limit.Field).Kind == limitdef.Quota:
+			return coversUsage
 		case limitdef.Of(limit.Field).Owner == limitdef.Project:
-			return coversAll
+			found = coversAll
 		default:
-			found = coversSome
+			found = max(found, coversSome)
 		}
 	}
 	return found

@@ -31,12 +31,14 @@ plans:
 		{name: "default is unlimited", project: "plan: monthly", defaults: "requests_per_day: unlimited", isRequired: true},
 		{name: "default limits only callers", project: "plan: monthly", defaults: "caller_requests_per_day: 5", isRequired: true},
 		{name: "default limits only a route", project: "plan: monthly", defaults: "routes: {/search: {requests_per_hour: 5}}", isRequired: true},
+		{name: "default has only a rate", project: "plan: monthly", defaults: "requests_per_minute: 60", isRequired: true},
+		{name: "default has only a window", project: "credits_per_day: 60", defaults: "requests_per_second: 5", isRequired: true},
 
 		{name: "no limits", project: "name: shop, suspended: fully, revoked_keys: [a]"},
 		{name: "only lock limits", project: "plan: workers, max_leases: 5"},
 		{name: "an unlimited project", project: "requests_per_day: unlimited"},
-		{name: "default has a rate", project: "plan: monthly", defaults: "requests_per_minute: 60"},
-		{name: "default has a window", project: "credits_per_day: 60", defaults: "requests_per_second: 5"},
+		{name: "both have only a rate", project: "requests_per_hour: 600", defaults: "requests_per_minute: 60"},
+		{name: "default has a quota", project: "plan: monthly", defaults: "requests_per_minute: 60, credits_per_day: 5"},
 		{name: "both limit only a route", project: "plan: searches", defaults: "routes: {/search: {requests_per_hour: 5}}"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

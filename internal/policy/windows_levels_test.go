@@ -29,7 +29,7 @@ plans:
 		"{plan: free, concurrent_requests: 1000000000, credits_per_hour: 9, caller_credits_per_day: 10, credits_per_day: 11}": "caller-concurrent=6 " +
 			"requests-hour=1 credits-hour=9 caller-credits-day=10" + speech,
 	} {
-		p := parse(t, inProject(entry)+text)
+		p := parse(t, inProject(entry)+text+allowUnlisted)
 		project := p.Project(billing)
 
 		var got []string
