@@ -45,7 +45,7 @@ routes:
   /deny:      {auth: deny}
 issuers:
   login: {jwks_url: KEYS, audience: api, project: OURS}
-  ci:    {jwks_url: KEYS, audience: api, project: OURS, role: service_role, subjects: [someone]}
+  ci:    {jwks_url: KEYS, audience: api, project: OURS, role: service_role, subjects: [someone], permissions: ["*"]}
   both:
     jwks_url: KEYS
     rules:

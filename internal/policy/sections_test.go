@@ -111,10 +111,13 @@ func TestRoutes_ParseKeySchemeKeyQueryAndSendSecret(t *testing.T) {
 func TestIssuers(t *testing.T) {
 	got := parse(t, `issuers:
   https://a.test/: {audience: api, project_claim: tid}
-  b: {jwks_url: "https://b.test/keys", audience: [x, y], project: `+billing.String()+`, role: service_role, subjects: [s]}`).Issuers()
+  b: {jwks_url: "https://b.test/keys", audience: [x, y], project: `+billing.String()+`, role: service_role, subjects: [s], permissions: []}`).Issuers()
 	want := []auth.Issuer{
 		{Name: "https://a.test/", Audiences: []string{"api"}, ProjectClaim: "tid", Role: auth.AuthUser, Line: 2},
-		{Name: "b", JWKSURL: "https://b.test/keys", Audiences: []string{"x", "y"}, Project: billing, Role: auth.ServiceRole, Subjects: []string{"s"}, Line: 3},
+		{
+			Name: "b", JWKSURL: "https://b.test/keys", Audiences: []string{"x", "y"}, Project: billing,
+			Role: auth.ServiceRole, Subjects: []string{"s"}, Permissions: []string{}, Line: 3,
+		},
 	}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("Issuers() = %+v, want %+v", got, want)

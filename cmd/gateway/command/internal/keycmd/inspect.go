@@ -10,7 +10,6 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/keyinspect"
 	"github.com/project-locks/gateway/cmd/gateway/internal/projectlookup"
 	"github.com/project-locks/gateway/cmd/gateway/internal/serverenv"
-	"github.com/project-locks/gateway/internal/credential/reason"
 )
 
 // inspectFlags holds the flags of "gateway key inspect".
@@ -44,9 +43,6 @@ func keyInspect(ctx context.Context, env cli.Env, f inspectFlags, _ []string) er
 	result.RegistryUnseen = projects.RegistryErr != nil
 	env.Warn(projects.UnreadableWarnings())
 	env.Warn(keyinspect.AdoptedKeyWarnings(projects, []byte(credential)))
-	if result.Valid && result.ScopeIgnored {
-		env.Warn([]string{reason.ScopeIgnored})
-	}
 
 	out := json.NewEncoder(env.Stdout)
 	out.SetIndent("", "  ")

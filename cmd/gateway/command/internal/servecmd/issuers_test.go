@@ -21,7 +21,7 @@ func startWithIssuer(t *testing.T, server *keyServer, audience string) (g *clite
 	g = clitest.StartGateway(t, map[string]string{
 		"GATEWAY_UPSTREAM": server.URL,
 		"GATEWAY_POLICY_FILE": clitest.WritePolicy(t, "issuers: {ci: {jwks_url: '"+server.URL+"', rules: [{audience: "+audience+
-			", subjects: job, role: service_role, project: "+uuid.NewString()+"}]}}"),
+			", subjects: job, role: service_role, permissions: ['*'], project: "+uuid.NewString()+"}]}}"),
 	})
 	testkit.Eventually(t, "the keys are fetched", func() bool { return g.StatusFor(token) != http.StatusServiceUnavailable })
 	return g, token

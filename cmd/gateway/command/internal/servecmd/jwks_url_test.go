@@ -141,7 +141,7 @@ func TestKeyInspect_FetchesKeysFromJWKSURL(t *testing.T) {
 
 func TestIssuers_ReloadWithThePolicyFile(t *testing.T) {
 	server := newKeyServer(t)
-	text := "issuers: {ci: {jwks_url: " + server.URL + ", audience: locks, project_claim: project_id, role: service_role, subjects: [job]}}"
+	text := "issuers: {ci: {jwks_url: " + server.URL + ", audience: locks, project_claim: project_id, role: service_role, permissions: ['*'], subjects: [job]}}"
 	environ := map[string]string{"GATEWAY_JWT_SECRET": "", "GATEWAY_POLICY_FILE": clitest.WritePolicy(t, text)}
 	g := clitest.StartGateway(t, environ)
 	var health map[string]string

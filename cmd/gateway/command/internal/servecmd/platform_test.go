@@ -89,22 +89,3 @@ func TestPlatform_TokenAccessMatchesTheManual(t *testing.T) {
 		}
 	}
 }
-
-func TestIssuer_TokenWithOnlyAScopeWorksWithAWarning(t *testing.T) {
-	const issuer, warning = "https://login.example.test", "set permissions in its issuer's rule"
-	keys := newKeyServer(t)
-	key := signEdDSA(t, keys.publishKey(t, "key"), "key", jwt.MapClaims{
-		"iss": issuer, "aud": "api", "sub": "worker", "exp": time.Now().Add(time.Hour).Unix(), "scope": "storage.read",
-	})
-	environ := map[string]string{"GATEWAY_POLICY_FILE": clitest.WritePolicy(t, fmt.Sprintf(
-		"issuers: {%q: {jwks_url: %q, audience: api, project: %s, role: service_role, subjects: worker}}", issuer, keys.URL, uuid.New()))}
-	g := clitest.StartGateway(t, environ)
-
-	testkit.Eventually(t, "the token can read a lock", func() bool { return g.StatusFor(key) == http.StatusOK })
-	clitest.WantTexts(t, clitest.Printed(t, app, environ, key, "key", "inspect"), warning)
-	testkit.Eventually(t, "/gateways has the warning", func() bool {
-		var gateways any
-		g.GetAdmin("/gateways", &gateways)
-		return strings.Contains(fmt.Sprint(gateways), warning)
-	})
-}
