@@ -27,6 +27,7 @@ func (r *recording) listRecords() {
 	r.records["usage"] = usage
 	r.records["callers"] = callers
 	r.records["in_use"] = []string{"registry"}
+	r.records["remembered"] = []object{{"project": billing, "key_id": "leaked"}}
 
 	for _, list := range []string{"jobs", "gateways", "keys"} {
 		r.records[list] = r.adminRows("/" + list)

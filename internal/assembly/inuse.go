@@ -9,12 +9,12 @@ import (
 )
 
 // checkInUse checks whether this gateway lacks a separate audit history or a registry that others use. Once it's
-// serving, it records its own in the store. Both must be open.
+// serving, it records its own in the store. Both must be open. It also loads the remembered revocations.
 func (g *Gateway) checkInUse(hasKeeper bool) {
 	if g.backend != nil {
 		g.inUse = inuse.Start(inuse.Config{
-			Record: g.backend, Parts: inuse.PartsOf(g.settings, hasKeeper), Timeout: g.settings.StoreTimeout, Logger: g.log,
-			IsDown: func() bool { return g.breaker.Err() != nil }, WasReached: g.hasReached,
+			Record: g.backend, Parts: inuse.PartsOf(g.settings, hasKeeper), Revocations: g.revocations,
+			Timeout: g.settings.StoreTimeout, Logger: g.log, IsDown: func() bool { return g.breaker.Err() != nil }, WasReached: g.hasReached,
 		})
 		g.closeLater(g.inUse)
 	}
@@ -28,12 +28,12 @@ func (g *Gateway) hasReached(part inuse.Part) bool {
 	return g.records.History.WasWritten()
 }
 
-// inUseProblems returns a problem for each part that this gateway lacks.
+// inUseProblems returns a problem for each part that this gateway lacks, and one if the store can't remember a revocation.
 func (g *Gateway) inUseProblems() (all []health.Problem) {
 	for _, part := range g.inUse.Missing() {
 		all = append(all, health.SettingMissing.About(part.Variable, part.Explain()))
 	}
-	return all
+	return append(all, health.RevocationsNotRemembered.Of(g.revocations.Err())...)
 }
 
 // inUseError returns an error if this gateway lacks a part. Failing readiness halts a rollout that dropped the setting.

@@ -15,6 +15,8 @@ import (
 type File struct {
 	*reload.Files // nil if there is no file
 
+	Remembered Remembered // shared by every version of the policy
+
 	path     string
 	current  atomic.Pointer[Policy]
 	registry atomic.Pointer[Registry]
@@ -37,6 +39,7 @@ type Status struct {
 func Open(path string, log *slog.Logger, prepare func(*Policy) error) (*File, error) {
 	f := &File{path: path}
 	if path == "" {
+		f.current.Store(&Policy{remembered: &f.Remembered})
 		return f, nil
 	}
 
@@ -46,6 +49,7 @@ func Open(path string, log *slog.Logger, prepare func(*Policy) error) (*File, er
 		if err != nil {
 			return err
 		}
+		policy.remembered = &f.Remembered
 		if err := prepare(policy); err != nil {
 			return err
 		}
@@ -74,16 +78,12 @@ func Open(path string, log *slog.Logger, prepare func(*Policy) error) (*File, er
 // policy returned by [File.Current].
 func (f *File) WarnWith(registry Registry) { f.registry.Store(&registry) }
 
-// Current returns the current policy, or nil (the default policy) if there is no file. It costs one atomic load. Call
+// Current returns the current policy, which is the default one if there is no file. It costs one atomic load. Call
 // it once per request so that all decisions about the request use the same policy.
 func (f *File) Current() *Policy { return f.current.Load() }
 
 // Status describes the file and the current policy.
 func (f *File) Status() Status {
-	s := Status{Path: f.path, Status: f.Files.Status()}
-	if policy := f.Current(); policy != nil {
-		s.Version = policy.version
-		s.Projects = policy.Projects()
-	}
-	return s
+	policy := f.Current()
+	return Status{Path: f.path, Version: policy.version, Projects: policy.Projects(), Status: f.Files.Status()}
 }

@@ -33,8 +33,8 @@ const (
 )
 
 // Policy defines what each project may do. It's safe for concurrent use and immutable, except for the projects added by
-// [Policy.WithRegistry]. A nil Policy is the default policy: every project gets DefaultLocksPerMinute, forwarded
-// requests are unlimited, and nothing is suspended or revoked.
+// [Policy.WithRegistry] and the [Remembered] keys. A nil Policy is the default policy: every project gets
+// DefaultLocksPerMinute, forwarded requests are unlimited, and nothing is suspended or revoked.
 type Policy struct {
 	file     string // file name, for messages
 	version  string // prefix of the file's SHA-256, in hex
@@ -46,6 +46,8 @@ type Policy struct {
 	warnings messages
 	fields   map[string]int // line on which each field name first appears
 	registry Registry       // nil if projects come only from the file
+
+	remembered *Remembered // nil unless a gateway has loaded the policy
 
 	defaultWindows []Window            // windows in the default section, excluding unlimited ones
 	planWindows    map[string][]Window // effective windows of each plan that sets any, including inherited ones but not unlimited ones
@@ -86,6 +88,7 @@ type Project struct {
 	planWindows  []Window      // windows inherited from the plan and the default section
 	revokedKeys  []string      // sorted IDs of the keys revoked in the file
 	registration *Registration // nil if it was never registered
+	remembered   []uint64      // sorted digests of its Remembered keys; nil if it has an entry
 }
 
 // Listed reports whether the project is in the file's projects section or in the registry.
@@ -141,5 +144,5 @@ func (p *Policy) IDs() []uuid.UUID {
 // Revoked reports whether the key with the given ID (its jti claim) has been revoked.
 func (p Project) Revoked(keyID string) bool {
 	_, found := slices.BinarySearch(p.revokedKeys, keyID)
-	return found || p.registration.revokes(keyID)
+	return found || p.registration.revokes(keyID) || p.remembers(keyID)
 }

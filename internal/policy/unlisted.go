@@ -2,7 +2,6 @@ package policy
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/google/uuid"
 )
@@ -42,9 +41,9 @@ func (p *parser) checkUnlisted() {
 	}
 }
 
-// unblockedWarnings returns warnings about projects and keys that were blocked by the previous policy but work again under
-// p, where they aren't listed. An operator may delete a customer's entry to cut off access, but doing so actually lifts
-// the customer's suspension and key revocations.
+// unblockedWarnings returns warnings about projects that were blocked by the previous policy but work again under p,
+// where they aren't listed. An operator may delete a customer's entry to cut off access, but doing so actually lifts
+// the customer's suspension.
 func (p *Policy) unblockedWarnings(previous *Policy) []error {
 	if p.deniesUnlisted {
 		return nil
@@ -58,9 +57,8 @@ func (p *Policy) unblockedWarnings(previous *Policy) []error {
 	for _, id := range previous.IDs() {
 		before := previous.Project(id)
 		now := p.Project(id)
-		restoresKey := slices.ContainsFunc(before.revokedKeys, func(key string) bool { return !now.Revoked(key) })
-		if !now.Listed() && !now.Removed && (before.Suspended || restoresKey) {
-			found.add(location(p.file), "%s was suspended or had revoked keys; without its entry, all its keys work again, with the default limits; "+
+		if !now.Listed() && !now.Removed && before.Suspended {
+			found.add(location(p.file), "%s was suspended; without its entry, it has access again, with the default limits; "+
 				"restore the entry, or set unlisted_projects: deny, which refuses all unlisted projects, even their lock holders", describeProject(id, before.Name))
 		}
 	}

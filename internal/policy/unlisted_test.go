@@ -62,12 +62,12 @@ func TestUnlisted_WarnsAboutProjectsNamedElsewhere(t *testing.T) {
 	})
 }
 
-func TestFile_WarnsIfReloadUnblocksProjectOrKey(t *testing.T) {
+func TestFile_WarnsIfReloadUnblocksProject(t *testing.T) {
 	for _, test := range []struct{ before, after, want string }{
-		{inProject("{name: shop, revoked_keys: [a]}"), "{}", "(shop) was suspended or had revoked keys"},
-		{inProject("suspended: fully"), "{}", "all its keys work again"},
+		{inProject("{name: shop, revoked_keys: [a]}"), "{}", ""},
+		{inProject("{name: shop, suspended: fully}"), "{}", "(shop) was suspended"},
 		{denyUnlisted, "{}", "no longer deny"},
-		{inProject("revoked_keys: [a]"), denyUnlisted, ""},
+		{inProject("suspended: fully"), denyUnlisted, ""},
 		{inProject("suspended: fully"), inProject("{}"), ""},
 		{inProject("name: shop"), "{}", ""},
 	} {

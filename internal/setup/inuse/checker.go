@@ -23,18 +23,21 @@ const (
 
 // Config holds what a Checker needs.
 type Config struct {
-	Record     Record
-	Parts      Parts
-	Timeout    time.Duration   // time limit for one attempt
-	IsDown     func() bool     // reports whether the store is known to be failing, without contacting it
-	WasReached func(Part) bool // reports whether a used part has worked since the start, without contacting it
-	Logger     *slog.Logger
+	Record      Record
+	Parts       Parts
+	Revocations *Revocations
+	Timeout     time.Duration   // time limit for one attempt
+	IsDown      func() bool     // reports whether the store is known to be failing, without contacting it
+	WasReached  func(Part) bool // reports whether a used part has worked since the start, without contacting it
+	Logger      *slog.Logger
 }
 
-// Checker records the parts that a serving gateway uses, and finds those that it lacks. A nil Checker finds none.
+// Checker records the parts that a serving gateway uses, and finds those that it lacks. It also keeps the
+// Revocations in sync with the record. A nil Checker finds no missing parts.
 type Checker struct {
 	config Config
 
+	syncing   sync.Mutex // keeps an older reading of the record from replacing a newer one
 	isServing atomic.Bool
 	missing   atomic.Pointer[[]Part]   // nil until the store has answered
 	recorded  atomic.Pointer[[]string] // the record after the last attempt that could read it
@@ -47,10 +50,8 @@ func Start(config Config) *Checker {
 	ctx, stop := context.WithCancel(context.Background())
 	c := &Checker{config: config, stop: stop}
 	c.recorded.Store(new([]string))
-	if len(config.Parts.Used)+len(config.Parts.Unset) > 0 {
-		err := c.sync(ctx)
-		c.running.Go(func() { c.repeat(ctx, err) })
-	}
+	err := c.sync(ctx)
+	c.running.Go(func() { c.repeat(ctx, err) })
 	return c
 }
 
@@ -59,7 +60,7 @@ func (c *Checker) repeat(ctx context.Context, err error) {
 	for {
 		for failures := 1; err != nil; failures++ {
 			if failures == warnAfter {
-				c.config.Logger.Warn("can't read or update the store's record of whether an audit history or a registry is in use; will retry", "error", err)
+				c.config.Logger.Warn("can't read or update the store's record of revoked keys and of the settings in use; will retry", "error", err)
 			}
 			if !c.waitToRetry(ctx) {
 				return
@@ -74,15 +75,11 @@ func (c *Checker) repeat(ctx context.Context, err error) {
 	}
 }
 
-// waitToRenew waits for renewInterval, or until a part is due to be recorded. It returns false if ctx ends first.
+// waitToRenew waits for renewInterval, or until there is something to write. It returns false if ctx ends first.
 func (c *Checker) waitToRenew(ctx context.Context) bool {
-	if len(c.unrecorded()) == 0 {
-		return wait.Sleep(ctx, renewInterval)
-	}
-
 	began := time.Now()
 	for wait.Sleep(ctx, retryDelay) {
-		if len(c.due()) > 0 || time.Since(began) >= renewInterval {
+		if c.hasWrites() || time.Since(began) >= renewInterval {
 			return true
 		}
 	}
@@ -100,15 +97,19 @@ func (c *Checker) waitToRetry(ctx context.Context) bool {
 	return false
 }
 
-// sync reads the record and adds the names that are due.
+// sync reads the record and makes the changes that are due.
 func (c *Checker) sync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, c.config.Timeout)
 	defer cancel()
+
+	c.syncing.Lock()
+	defer c.syncing.Unlock()
 
 	recorded, err := c.config.Record.InUse(ctx)
 	if err != nil {
 		return err
 	}
+	c.config.Revocations.load(recorded)
 
 	if missing := c.config.Parts.Missing(recorded); c.missing.CompareAndSwap(nil, &missing) {
 		for _, part := range missing {
@@ -130,7 +131,14 @@ func (c *Checker) sync(ctx context.Context) error {
 		}
 		c.recorded.Store(new(slices.Concat(*c.recorded.Load(), []string{part.Name})))
 	}
+
+	c.config.Revocations.save(ctx, c.config.Record, c.isServing.Load())
 	return nil
+}
+
+// hasWrites reports whether a part or a change to the revocations is due to be recorded.
+func (c *Checker) hasWrites() bool {
+	return len(c.due()) > 0 || c.config.Revocations.isDue(c.isServing.Load())
 }
 
 // unrecorded returns the used parts that the record lacks.
@@ -161,8 +169,8 @@ func (c *Checker) CatchUp(ctx context.Context) {
 		return
 	}
 
-	isUnchecked := len(c.config.Parts.Unset) > 0 && c.missing.Load() == nil
-	if isUnchecked || len(c.due()) > 0 {
+	isUnchecked := c.missing.Load() == nil
+	if isUnchecked || c.hasWrites() {
 		_ = c.sync(ctx) // the background retries report a lasting failure
 	}
 }
@@ -193,14 +201,14 @@ func (c *Checker) Warnings() (all []string) {
 	return all
 }
 
-// Close stops the background work. If the gateway has only just begun to serve, it records its parts first.
+// Close stops the background work. It first records what is due, which matters just after a start or a reload.
 func (c *Checker) Close() error {
 	c.stop()
 	c.running.Wait()
 
-	if len(c.due()) > 0 && !c.config.IsDown() {
+	if c.hasWrites() && !c.config.IsDown() {
 		if err := c.sync(context.Background()); err != nil {
-			c.config.Logger.Warn("can't record in the store that an audit history or a registry is in use", "error", err)
+			c.config.Logger.Warn("can't update the store's record of revoked keys and of the settings in use", "error", err)
 		}
 	}
 	return nil

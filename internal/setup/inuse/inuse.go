@@ -9,8 +9,10 @@
 // A gateway that leaves one unset refuses requests only if the name is already there when it starts, or when the store
 // first responds. A name that appears later causes a warning, so a rollout that adds a setting stops no running gateway.
 //
-// Nothing removes a name, or one misconfigured gateway could lift the protection for all. To stop using a part, the
-// operator sets its variable to store or off, which skips the check.
+// Nothing removes a part's name, or one misconfigured gateway could lift the protection for all. To stop using a part,
+// the operator sets its variable to store or off, which skips the check.
+//
+// The same record protects against a missing policy file or entry, by remembering revoked keys; see [Revocations].
 package inuse
 
 import (
@@ -21,13 +23,16 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// Record is a lock store that records the names of the parts in use. All stores in this module are Records.
+// Record is a lock store that records the names of the parts in use and of revoked keys. All stores in this module are Records.
 type Record interface {
 	// InUse returns the recorded names, in any order. It writes nothing.
 	InUse(ctx context.Context) ([]string, error)
 
-	// AddInUse adds a name, unless it's already recorded.
-	AddInUse(ctx context.Context, name string) error
+	// AddInUse adds one or more names, skipping those that are already recorded.
+	AddInUse(ctx context.Context, names ...string) error
+
+	// RemoveInUse removes one or more names, skipping those that aren't recorded.
+	RemoveInUse(ctx context.Context, names ...string) error
 }
 
 // Part is something that all gateways on a store must share.

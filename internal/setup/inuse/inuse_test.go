@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 func TestPartsOf_OnlyUnsetVariablesAreChecked(t *testing.T) {
@@ -60,13 +61,20 @@ func (r *fakeRecord) InUse(context.Context) ([]string, error) {
 	return slices.Clone(r.names), nil
 }
 
-func (r *fakeRecord) AddInUse(_ context.Context, name string) error {
+func (r *fakeRecord) AddInUse(_ context.Context, names ...string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.isFull {
 		return errors.New("full")
 	}
-	r.names = append(r.names, name)
+	r.names = slices.Compact(slices.Sorted(slices.Values(append(r.names, names...))))
+	return nil
+}
+
+func (r *fakeRecord) RemoveInUse(_ context.Context, names ...string) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.names = slices.DeleteFunc(r.names, func(name string) bool { return slices.Contains(names, name) })
 	return nil
 }
 
@@ -93,8 +101,10 @@ func start(t *testing.T, record *fakeRecord, parts Parts) *Checker {
 }
 
 func startIdle(t *testing.T, record *fakeRecord, parts Parts, wasReached func(Part) bool) *Checker {
+	log := slog.New(slog.DiscardHandler)
 	c := Start(Config{
-		Record: record, Parts: parts, Timeout: time.Second, IsDown: record.isFailing, WasReached: wasReached, Logger: slog.New(slog.DiscardHandler),
+		Record: record, Parts: parts, Revocations: NewRevocations(nil, new(policy.Remembered), log),
+		Timeout: time.Second, IsDown: record.isFailing, WasReached: wasReached, Logger: log,
 	})
 	t.Cleanup(func() { _ = c.Close() })
 	return c

@@ -49,9 +49,10 @@ type Backend interface {
 	// import may be partially applied and is safe to retry.
 	Import(ctx context.Context, s Snapshot) error
 
-	// InUse and AddInUse implement inuse.Record.
+	// These methods implement inuse.Record.
 	InUse(ctx context.Context) ([]string, error)
-	AddInUse(ctx context.Context, name string) error
+	AddInUse(ctx context.Context, names ...string) error
+	RemoveInUse(ctx context.Context, names ...string) error
 
 	// Batches returns the combined counters of the store's batchers.
 	Batches() batcher.Stats

@@ -18,8 +18,25 @@ func (s *boltStore) InUse(context.Context) (names []string, err error) {
 }
 
 // AddInUse implements inuse.Record.
-func (s *boltStore) AddInUse(_ context.Context, name string) error {
+func (s *boltStore) AddInUse(_ context.Context, names ...string) error {
 	return s.update(func(tx *bbolt.Tx) (changed bool, err error) {
-		return true, tx.Bucket(inUseBucket).Put([]byte(name), []byte{})
+		for _, name := range names {
+			if err := tx.Bucket(inUseBucket).Put([]byte(name), []byte{}); err != nil {
+				return false, err
+			}
+		}
+		return true, nil
+	})
+}
+
+// RemoveInUse implements inuse.Record.
+func (s *boltStore) RemoveInUse(_ context.Context, names ...string) error {
+	return s.update(func(tx *bbolt.Tx) (changed bool, err error) {
+		for _, name := range names {
+			if err := tx.Bucket(inUseBucket).Delete([]byte(name)); err != nil {
+				return false, err
+			}
+		}
+		return true, nil
 	})
 }

@@ -20,7 +20,7 @@ import (
 //	fences  project (16 bytes)           → last fencing token (8)
 //	quotas  project (16) + counter (1)   → start of the minute (8), count (8), reserve count (8)
 //	lines   project (16) + name          → expiry (8), waitline record
-//	in_use  name                         → nothing; see the inuse package
+//	in_use  name                         → nothing; parts and revoked keys, see the inuse package
 //	clock   "last"                       → time of the last write (8), in microseconds
 //	meta    "format"                     → format version (8)
 //

@@ -26,8 +26,16 @@ func (s *pgStore) InUse(ctx context.Context) (names []string, err error) {
 }
 
 // AddInUse implements inuse.Record.
-func (s *pgStore) AddInUse(ctx context.Context, name string) error {
+func (s *pgStore) AddInUse(ctx context.Context, names ...string) error {
 	var b pgx.Batch
-	b.Queue(`INSERT INTO gateway_locks.in_use VALUES ($1) ON CONFLICT DO NOTHING`, name)
+	// The fixed order keeps gateways that add the same names from deadlocking.
+	b.Queue(`INSERT INTO gateway_locks.in_use SELECT unnest($1::text[]) ORDER BY 1 ON CONFLICT DO NOTHING`, names)
+	return s.send(ctx, &b)
+}
+
+// RemoveInUse implements inuse.Record.
+func (s *pgStore) RemoveInUse(ctx context.Context, names ...string) error {
+	var b pgx.Batch
+	b.Queue(`DELETE FROM gateway_locks.in_use WHERE name = ANY($1::text[])`, names)
 	return s.send(ctx, &b)
 }

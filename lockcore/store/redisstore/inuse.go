@@ -12,6 +12,11 @@ func (s *redisStore) InUse(ctx context.Context) ([]string, error) {
 }
 
 // AddInUse implements inuse.Record.
-func (s *redisStore) AddInUse(ctx context.Context, name string) error {
-	return s.explain(s.client.SAdd(ctx, inUseKey, name).Err())
+func (s *redisStore) AddInUse(ctx context.Context, names ...string) error {
+	return s.explain(s.client.SAdd(ctx, inUseKey, names).Err())
+}
+
+// RemoveInUse implements inuse.Record.
+func (s *redisStore) RemoveInUse(ctx context.Context, names ...string) error {
+	return s.explain(s.client.SRem(ctx, inUseKey, names).Err())
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // copyInUse copies the record of whether the gateways use a separate audit history or a registry. Those settings are
-// most likely to be forgotten during a move.
+// most likely to be forgotten during a move. The same record holds the remembered revocations.
 func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) error {
 	source := backend.Of(from)
 	target := backend.Of(to)
@@ -20,10 +20,11 @@ func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) er
 	if err != nil {
 		return err
 	}
-	for _, name := range names {
-		if err := target.AddInUse(ctx, name); err != nil {
-			return err
-		}
+	if len(names) == 0 {
+		return nil
+	}
+	if err := target.AddInUse(ctx, names...); err != nil {
+		return err
 	}
 
 	all := inuse.Parts{Unset: []inuse.Part{inuse.History, inuse.Registry}}

@@ -27,7 +27,8 @@ func TestStoreCopy_CopiesWhatIsInUse(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	with(from, func(s backend.Backend) error { return s.AddInUse(t.Context(), inuse.Registry.Name) })
+	names := []string{inuse.Registry.Name, "revoked:" + cli.ExampleProject + ":ba7816bf8f01cfea"}
+	with(from, func(s backend.Backend) error { return s.AddInUse(t.Context(), names...) })
 
 	// The command's own history must not be recorded.
 	var stderr testkit.Log
@@ -38,8 +39,8 @@ func TestStoreCopy_CopiesWhatIsInUse(t *testing.T) {
 
 	with(to, func(s backend.Backend) error {
 		got, err := s.InUse(t.Context())
-		if !slices.Equal(got, []string{inuse.Registry.Name}) {
-			t.Errorf("the target records %q, want only the registry", got)
+		if !slices.Equal(got, names) {
+			t.Errorf("the target records %q, want only %q", got, names)
 		}
 		return err
 	})
