@@ -78,9 +78,9 @@ func (w *worker) result(reason string) News {
 	return news
 }
 
-// succeedAfter lets the run last for d, then writes the mark and releases the lock.
-func (w *worker) succeedAfter(d time.Duration) {
-	time.Sleep(d)
+// succeedQuickly ends the run before the next tick. It writes the mark and releases the lock.
+func (w *worker) succeedQuickly() {
+	time.Sleep(tick / 10)
 	w.locks.hold("report.done", mark.Holder("cron-1", w.started), time.Hour)
 	w.locks.free("report")
 	w.Note(w.result(""))
@@ -204,26 +204,25 @@ func TestWatcher_TakeoverMarksThePreviousRunAsFailed(t *testing.T) {
 }
 
 func TestWatcher_DeadWorkersRunFailsHoweverShortTheNextRunIs(t *testing.T) {
-	const short = tick / 10
 	for name, runNext := range map[string]func(w *worker, other *gateway){
 		"at the same gateway": func(w *worker, _ *gateway) {
 			w.begin()
-			w.succeedAfter(short)
+			w.succeedQuickly()
 		},
 		"at another gateway": func(w *worker, other *gateway) {
 			w.gateway = other
 			w.begin()
-			w.succeedAfter(short)
+			w.succeedQuickly()
 		},
 		"whose result is saved before its start": func(w *worker, other *gateway) {
 			w.begin()
 			w.gateway = other
-			w.succeedAfter(short)
+			w.succeedQuickly()
 			other.list()
 		},
 		"whose mark is read before its result is saved": func(w *worker, other *gateway) {
 			w.begin()
-			w.succeedAfter(short)
+			w.succeedQuickly()
 			other.list()
 			other.list() // saves what the first read found
 		},
@@ -231,7 +230,7 @@ func TestWatcher_DeadWorkersRunFailsHoweverShortTheNextRunIs(t *testing.T) {
 		withWorker(t, name, func(t *testing.T, w *worker) {
 			other := startWith(t, w.Storage, w.locks)
 			want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(time.Now().Add(workerTTL)), Reason: ReasonNoResult}
-			time.Sleep(untilFree + short)
+			time.Sleep(untilFree)
 			runNext(w, other)
 			time.Sleep(2 * tick)
 
