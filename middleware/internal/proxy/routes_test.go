@@ -14,7 +14,6 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/protocol"
-	"github.com/project-locks/gateway/middleware/internal/proxy"
 )
 
 // startNamed starts an upstream that responds with its name, the request target and the stripped prefix.
