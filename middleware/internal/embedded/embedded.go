@@ -31,8 +31,7 @@ type Handlers struct {
 	Observer server.Observer
 	Locks    lockapi.Locks
 
-	shared   *hostState
-	renderer *renderer // nil unless the host renders refusals
+	shared *hostState
 }
 
 // hostState is what all of a gateway's handlers and guards share.
@@ -44,6 +43,7 @@ type hostState struct {
 	running   atomic.Int64 // how many of the requests are in the host's handlers
 	streams   hostStreams
 	spool     *spool.Spool
+	renderer  *renderer // nil unless the host renders refusals
 
 	bodyLimits []int64 // the distinct BodyLimit settings of the hosts; guarded by reloading
 

@@ -39,8 +39,8 @@ type renderer struct {
 	warning wait.LastTime // throttles the log, because any client can cause a refusal
 }
 
-// RenderRefusals lets render write the refusals of all checkpoints that are created afterward.
-func (e *Handlers) RenderRefusals(render RenderFunc) { e.renderer = &renderer{render: render} }
+// RenderRefusals lets render write the refusals of all checkpoints. Call it before the first request.
+func (e Handlers) RenderRefusals(render RenderFunc) { e.shared.renderer = &renderer{render: render} }
 
 // rendering is one call of the RenderFunc.
 type rendering struct {
@@ -55,7 +55,7 @@ type renderingKey struct{}
 // renderRefusal sends the host's own response for a problem that has been written to g.request. It returns false if the
 // gateway's response must be sent instead.
 func (g *guardedRequest) renderRefusal(host *fiber.Ctx, problem *request.Problem) bool {
-	r := g.first.renderer
+	r := g.first.shared.renderer
 	if r == nil {
 		return false
 	}
