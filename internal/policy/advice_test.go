@@ -56,6 +56,6 @@ func TestAdvice_SaysWhatANewRouteChanges(t *testing.T) {
 	}
 	wantErrors(t, map[string]string{
 		"routes:\n" + tooMany.String():                                          "10002: a prefix applies to every path below it",
-		"routes: {/: {auth: required}, GET /a/*: {auth: required, cors: none}}": "1: repeat the upstream and key fields",
+		"routes: {/: {auth: required}, GET /a/*: {auth: required, cors: none}}": "1: or add a plain route for this path",
 	})
 }

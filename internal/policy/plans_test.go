@@ -79,7 +79,7 @@ func TestPlans_Mistakes(t *testing.T) {
 		route + "{cost: 1, cost_field: ''}":                    "2: cost_field",
 		route + "{auth: {roles: anon, plans: [pro]}}":          `2: unknown plan "pro"`,
 		route + "{auth: {roles: anon, plans: }}":               "2: write a value or a list, or [] for none",
-		limited + "{/b: {requests_per_minute: 5}}":             "4: plans.free.routes./b: unknown route; check the spelling, or add it to routes at the top level; a new plain route doesn't inherit its parent's upstream or key fields, so repeat them",
+		limited + "{/b: {requests_per_minute: 5}}":             "4: plans.free.routes./b: unknown route; check the spelling, or add it to routes at the top level",
 		limited + "{/a/b: {requests_per_minute: 5}}":           "4: add it to routes",
 		limited + "{/A: {requests_per_minute: 5}}":             "4: did you mean /a (line 1)?",
 		limited + "{/a: {}}":                                   "4: has no limit",

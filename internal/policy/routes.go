@@ -33,7 +33,8 @@ const (
 //
 // A plain route matches every path under its prefix. Its parent is the nearest enclosing plain route. Adding a route
 // lifts no restriction that it doesn't mention, so it inherits its parent's auth, cost, groups and limits, and the fields
-// of type [Inherited]. It doesn't inherit the fields that say where to forward requests and where to find their keys.
+// of type [Inherited]. It also inherits the fields that say where to forward requests and where to find their keys;
+// see [Route.SourceOf].
 //
 // A pattern is a route with a method or wildcards. Its parent, called its base route, is the longest plain route that
 // covers the pattern's path. A pattern inherits the same fields, and always has its base route's upstream and key location.
@@ -42,7 +43,7 @@ type Route struct {
 	Auth        string   // off, optional, required, service_role, AuthDeny or AuthRequirement; empty means GATEWAY_PROXY_AUTH
 	KeyHeader   string   // header that carries the credential if there is no Authorization header; may be empty
 	Upstream    []string // URLs of the upstream instances; nil means GATEWAY_UPSTREAM
-	StripPrefix bool     // true if Prefix is removed from the path before forwarding
+	StripPrefix bool     // true if the prefix of the route that sets this is removed from the path before forwarding
 
 	Requirement *Requirement // allowed callers; set only if Auth is AuthRequirement
 	Preflight   string       // PreflightForward or PreflightRefuse; if empty, the default depends on Auth
@@ -91,6 +92,8 @@ type Route struct {
 	// empty if no route does.
 	AuthFrom, PreflightFrom, CostFrom, GroupsFrom string
 
+	upstreamSources, keySources map[string]string // see SourceOf
+
 	scopes []*scope // the route's own and inherited limits (if any), then those of each of its groups that has limits
 }
 
@@ -131,9 +134,9 @@ func (p *parser) route(key, value *yaml.Node) Route {
 	known := fields{
 		"auth":         func(n *yaml.Node) { p.auth(n, &route) },
 		"preflight":    func(n *yaml.Node) { p.preflight(n, &route) },
-		"key_header":   func(n *yaml.Node) { route.KeyHeader = p.keyHeader(n) },
+		"key_header":   func(n *yaml.Node) { route.KeyHeader = inheritable(n, &route, p.keyHeader).Value },
 		"key_scheme":   func(n *yaml.Node) { route.KeyScheme = p.keyScheme(n) },
-		"key_query":    func(n *yaml.Node) { route.KeyQuery = p.keyQuery(n) },
+		"key_query":    func(n *yaml.Node) { route.KeyQuery = inheritable(n, &route, p.keyQuery).Value },
 		"key_only":     func(n *yaml.Node) { route.KeyOnly = p.flag(n) },
 		"send_secret":  func(n *yaml.Node) { route.SendSecret = p.flag(n) },
 		"upstream":     func(n *yaml.Node) { route.Upstream = p.upstream(n) },
@@ -157,14 +160,23 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"timeout":            func(n *yaml.Node) { route.Timeout = Inherited[time.Duration]{Value: p.timeout(n), From: route.Prefix} },
 	}
 
+	for _, name := range forwardingFields {
+		parse := known[name]
+		known[name] = func(n *yaml.Node) {
+			parse(n)
+			route.setSource(name, route.Prefix)
+		}
+	}
 	if route.isPattern() {
 		p.refuseBaseFields(known)
 	}
 	p.fields(value, known)
 
-	if p.errs.count == before { // after a parse error, these checks could wrongly report a field as missing
+	if p.errs.count == before { // after a parse error, this check could wrongly report a field as missing
 		p.checkCost(&route)
-		p.checkKeyOnly(&route)
+	}
+	if route.KeyOnly && route.KeyScheme != "" {
+		p.errorf(key.Line, "key_only leaves Authorization to the API, but key_scheme reads a key from it; keep one of the two")
 	}
 	if route.Auth == AuthDeny && route.Preflight == PreflightForward {
 		p.errorf(key.Line, "auth: deny refuses preflights too; remove preflight")

@@ -154,7 +154,8 @@ func (p *parser) inheritCost(route, above *Route) {
 	}
 
 	route.TakeCost(above)
-	if route.Auth != AuthDeny && route.CostHeader != "" && strings.EqualFold(route.CostHeader, route.KeyHeader) {
+	isChecked := route.Auth != AuthDeny && !route.isPattern() // see checkPatterns
+	if isChecked && route.CostHeader != "" && strings.EqualFold(route.CostHeader, route.KeyHeader) {
 		p.routeErrorf(route, "key_header is the same as the cost_header that it inherits from %.100s, and would be removed from requests; "+
 			"choose another name", route.CostFrom)
 	}

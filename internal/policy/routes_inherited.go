@@ -74,6 +74,8 @@ func (p *parser) inherit(plain plainRoutes) {
 		route.Timeout = cmp.Or(route.Timeout, above.Timeout)
 		route.Lock = cmp.Or(route.Lock, above.Lock)
 
+		inheritUpstream(route, above)
+		p.inheritKeys(route, above)
 		p.inheritAuth(route, above)
 		p.inheritPreflight(route, above)
 		p.inheritFilters(route, above)

@@ -37,8 +37,8 @@ func (p *parser) keyScheme(n *yaml.Node) string {
 	case p.errs.count > before:
 	case lower == KeySchemeNone:
 		return KeySchemeNone
-	case lower == "bearer":
-		p.errorf(n.Line, "Bearer is always accepted; remove this field, or specify the other scheme that your clients send")
+	case lower == "bearer": // it's always accepted, so this only ends an inherited scheme
+		return ""
 	case slices.Contains(handshakeSchemes, lower):
 		p.errorf(n.Line, "%s doesn't send a key, so the gateway can't check it; remove this field, and let the API check it", scheme)
 	case !httpguts.ValidHeaderFieldName(scheme):
@@ -55,15 +55,4 @@ func (p *parser) keyQuery(n *yaml.Node) string {
 		p.errorf(n.Line, "must be only the name of a query parameter, such as api_key, without ?=&#%%+ or spaces")
 	}
 	return name
-}
-
-// checkKeyOnly rejects route fields that conflict with key_only.
-func (p *parser) checkKeyOnly(route *Route) {
-	switch {
-	case !route.KeyOnly:
-	case route.KeyScheme != "":
-		p.errorf(route.Line, "key_only leaves Authorization to the API, but key_scheme reads a key from it; keep one of the two")
-	case route.KeyHeader == "" && route.KeyQuery == "":
-		p.errorf(route.Line, "key_only needs somewhere other than Authorization to read the key from; add key_header or key_query")
-	}
 }

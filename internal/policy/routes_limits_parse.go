@@ -196,8 +196,7 @@ func (p *parser) limitedScopes(plain plainRoutes) map[string]*scope {
 		case limitdef.IsGroup(limit.scope):
 			p.errs.add(limit.where, "unknown group; %s", p.groupAdvice(limit.scope, groups))
 		case route == nil:
-			p.errs.add(limit.where, "unknown route; check the spelling, or add it to routes at the top level; "+
-				"a new plain route doesn't inherit its parent's upstream or key fields, so repeat them")
+			p.errs.add(limit.where, "unknown route; check the spelling, or add it to routes at the top level")
 		case route.Prefix != limit.scope:
 			p.errs.add(limit.where, "unknown route; did you mean %.100s (line %d)?", route.Prefix, route.Line)
 		}

@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -14,17 +15,14 @@ func (r *Route) isPattern() bool {
 }
 
 // baseFields lists the fields that a pattern takes from its base route and can't set itself.
-var baseFields = []string{
-	"upstream", "strip_prefix", "send_secret", "key_header", "key_scheme", "key_query", "key_only", "api_ignores_method_field", "cors",
-}
+var baseFields = slices.Concat(forwardingFields, []string{"api_ignores_method_field", "cors"})
 
 // refuseBaseFields replaces the parsers for baseFields with ones that report an error. It's used for patterns.
 func (p *parser) refuseBaseFields(known fields) {
 	for _, name := range baseFields {
 		known[name] = func(n *yaml.Node) {
 			p.errorf(n.Line, "a route with a method or a wildcard takes this field from the plain route that covers its path; "+
-				"set it on that route, where it affects all of the route's paths; "+
-				"if you add a plain route for this, repeat the upstream and key fields, which a plain route doesn't inherit")
+				"set it on that route, where it affects all of the route's paths, or add a plain route for this path")
 		}
 	}
 }

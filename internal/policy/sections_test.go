@@ -51,6 +51,14 @@ default: {locks_per_minute: 4, holder_reserve: 5, caller_requests_per_minute: 6,
 	})
 }
 
+// withoutSources clears the routes' records of which route set each forwarding field.
+func withoutSources(routes []Route) []Route {
+	for i := range routes {
+		routes[i].upstreamSources, routes[i].keySources = nil, nil
+	}
+	return routes
+}
+
 func TestRoutes(t *testing.T) {
 	got := parse(t, `routes:
   /: {}
@@ -61,7 +69,7 @@ func TestRoutes(t *testing.T) {
 		{Prefix: "/.well-known", Auth: "off", AuthFrom: "/.well-known", Upstream: []string{"http://a"}, Line: 3},
 		{Prefix: "/files", Auth: "service_role", AuthFrom: "/files", KeyHeader: "apikey", Upstream: []string{"http://a:1", "http://b:1"}, StripPrefix: true, Line: 4},
 	}
-	if !reflect.DeepEqual(got, want) {
+	if !reflect.DeepEqual(withoutSources(got), want) {
 		t.Errorf("Routes() = %+v, want %+v", got, want)
 	}
 	const routes = "routes:\n  "
@@ -89,13 +97,12 @@ func TestRoutes_ParseKeySchemeKeyQueryAndSendSecret(t *testing.T) {
 		{Prefix: "/a", KeyScheme: "Api-Key", KeyQuery: "auth[key]", SendSecret: true, Line: 1},
 		{Prefix: "/b", KeyScheme: KeySchemeNone, Line: 1},
 	}
-	if !reflect.DeepEqual(got, want) {
+	if !reflect.DeepEqual(withoutSources(got), want) {
 		t.Errorf("Routes() = %+v, want %+v", got, want)
 	}
 
 	const route = "routes:\n  /a: "
 	wantErrors(t, map[string]string{
-		route + "{key_scheme: bearer}":         "2: is always accepted",
 		route + "{key_scheme: NTLM}":           "2: doesn't send a key",
 		route + "{key_scheme: 'Token:'}":       "2: the word before the key",
 		route + "{key_scheme: 'Token abc'}":    "2: the word before the key",

@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"cmp"
 	"net"
 	"net/netip"
 	"slices"
@@ -65,6 +66,37 @@ func (t *Table) findAreas() {
 			}
 		}
 	}
+
+	nested := slices.DeleteFunc(slices.Clone(t.routes), func(r *Route) bool { return !r.stripsAncestor() })
+	slices.SortStableFunc(nested, func(a, b *Route) int { return len(a.Base.Prefix) - len(b.Base.Prefix) }) // parents first
+	for _, r := range nested {
+		for _, n := range r.nodes {
+			r.closedBy = cmp.Or(r.closedBy, r.areaClosedToParent(n))
+		}
+	}
+}
+
+// areaClosedToParent returns a stricter area that r's paths lie in and that r's parent can't reach, or nil. r must strip an
+// ancestor's prefix. Adding such a route mustn't open paths that were refused without it, and the search in
+// [Route.mightReachStricter] starts below that area.
+func (r *Route) areaClosedToParent(n hostNode) *area {
+	parent := r.Base.parent
+	if parent == nil || n.here.value.alreadyOpenTo(r) {
+		return nil
+	}
+
+	var closed areas
+	if parent.closedBy != nil {
+		closed = append(closed, *parent.closedBy)
+	}
+	if above := n.root.above(r.atUpstream()); above != nil {
+		for _, a := range *above {
+			if len(a.path) > len(parent.atUpstream()) && parent.access.isWeakerThan(a.route.access) {
+				closed = append(closed, a)
+			}
+		}
+	}
+	return closed.stricterThan(r)
 }
 
 // addNode appends n to r.nodes. It also checks whether strip_prefix maps all of r's paths onto those of a stricter
@@ -155,8 +187,8 @@ func (t *Table) areasByHost() (groups [][]area) {
 		if r.Auth != policy.AuthDeny {
 			continue
 		}
-		// A deny route usually has no upstream of its own. The paths that it protects are on the upstream of its
-		// nearest ancestor that isn't a deny route.
+		// Even if a deny route has an upstream of its own, it also protects its paths on the upstream of its nearest
+		// ancestor that isn't a deny route.
 		if above := r.forwardingAbove(); above != nil {
 			add(r, above)
 		}

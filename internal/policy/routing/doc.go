@@ -60,7 +60,8 @@
 // above included /v1: {auth: off, strip_prefix: true}, the API would receive /v1/posts/drafts as /posts/drafts.
 //
 // An area is a subtree of an upstream host's paths, together with the plain route that guards it. A request is refused
-// if it might enter an area that is stricter than its own route (areas.go).
+// if it might enter an area that is stricter than its own route (areas.go). A nested route that inherits strip_prefix
+// refuses all requests if it lies inside such an area, and its parent would have been refused there.
 //
 // Patterns don't have areas, because they match only the path that the client sends. Instead, each forwarding route is
 // treated as an entrance to its host, and [Check] rejects a policy if a pattern's paths are reachable through a second

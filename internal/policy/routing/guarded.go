@@ -49,9 +49,7 @@ func (r *Route) guardedBy(bare *Route) *Route {
 
 // forwardLike copies the fields that say how the other route forwards a request.
 func (r *Route) forwardLike(other *Route) {
-	r.Upstream = other.Upstream
-	r.StripPrefix = other.StripPrefix
-	r.SendSecret = other.SendSecret
+	r.TakeUpstream(&other.Effective)
 	r.Timeout = other.Timeout
 	r.BufferBody = other.BufferBody
 	r.CORS = other.CORS // preflights are answered before any route is matched, so they can't follow the bare route
@@ -86,10 +84,7 @@ func (r *Route) keepCredentials(literal, bare *Route) {
 
 	// A route that ignores credentials doesn't say where they are, and literal's API may rely on a checked Bearer token.
 	if ignoresCredentials || (bare.KeyOnly && literal.access.checksBearer) {
-		r.KeyScheme = literal.KeyScheme
-		r.KeyHeader = literal.KeyHeader
-		r.KeyQuery = literal.KeyQuery
-		r.KeyOnly = literal.KeyOnly
+		r.TakeKeys(&literal.Effective)
 	}
 	if !literal.ForwardsPreflights() && literal.NeedsCredential() {
 		r.Preflight = policy.PreflightRefuse

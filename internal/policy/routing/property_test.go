@@ -45,6 +45,8 @@ type modelRoute struct {
 	passes     string
 	host, base string
 	strip      bool
+	stripped   string // the prefix that is removed
+	hasHost    bool
 	hasCost    bool
 	free       bool // billable: false
 	billed     bool // whether requests are billed
@@ -52,10 +54,7 @@ type modelRoute struct {
 }
 
 func (r modelRoute) atUpstream(path string) string {
-	if r.strip {
-		path = strings.TrimPrefix(path, r.prefix)
-	}
-	return r.base + path
+	return r.base + strings.TrimPrefix(path, r.stripped)
 }
 
 // root returns the upstream path that the route's prefix maps to.
@@ -98,9 +97,11 @@ func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes [
 			fields = append(fields, fmt.Sprint("cost: ", cost))
 		}
 		if r.strip {
+			r.stripped = prefix
 			fields = append(fields, "strip_prefix: true")
 		}
 		if name := pick(random, "", "", "localhost", "127.0.0.1", "other"); name != "" {
+			r.hasHost = true
 			r.base = pick(random, "", "", "/a", "/b", "/a/b")
 			if name == "other" {
 				r.host = name
@@ -113,14 +114,19 @@ func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes [
 	return inherit(routes, proxyAuth), text
 }
 
-// inherit fills in the callers and the price of each route but the first, which is the default route.
+// inherit fills in the upstream, the callers and the price of each route but the first, which is the default route.
 func inherit(routes []modelRoute, proxyAuth string) []modelRoute {
 	slices.SortStableFunc(routes, func(a, b modelRoute) int { return len(a.prefix) - len(b.prefix) })
 	auths := map[string]string{}
 	costs := map[string]int{}
 	for i := 1; i < len(routes); i++ {
 		r := &routes[i]
-		above := routeOf(routes[:i], r.prefix).prefix
+		parent := routeOf(routes[:i], r.prefix)
+		above := parent.prefix
+		if !r.hasHost {
+			r.host, r.base = parent.host, parent.base
+			r.stripped = cmp.Or(r.stripped, parent.stripped)
+		}
 
 		auth := r.auth
 		if auth == "" && auths[above] != "off" && auths[above] != "optional" {

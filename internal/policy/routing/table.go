@@ -125,16 +125,9 @@ func build(settings configs.Settings, given []policy.Route) *Table {
 	return t
 }
 
-// inheritFrom copies the fields that a pattern inherits from its base route.
+// inheritFrom copies the fields that only a pattern inherits from its base route.
 func (r *Route) inheritFrom(base *Route) {
 	r.Base = base
-	r.Upstream = base.Upstream
-	r.StripPrefix = base.StripPrefix
-	r.SendSecret = base.SendSecret
-	r.KeyScheme = base.KeyScheme
-	r.KeyHeader = base.KeyHeader
-	r.KeyQuery = base.KeyQuery
-	r.KeyOnly = base.KeyOnly
 	r.APIIgnoresMethodField = base.APIIgnoresMethodField
 	r.Preflight = cmp.Or(r.Preflight, base.Given.Preflight) // ignored with "auth: deny", which never forwards preflights
 	r.PreflightFrom = cmp.Or(r.PreflightFrom, base.PreflightFrom)
@@ -148,7 +141,8 @@ func (r *Route) fillIn(settings *configs.Settings, known accessCache) {
 		r.Target, _ = upstream.Parse(r.Upstream...) // already validated by the policy parser
 	}
 	if r.StripPrefix {
-		r.Stripped = r.basePrefix()
+		source := strings.TrimSuffix(r.SourceOf("strip_prefix"), "/")
+		r.Stripped = r.basePrefix()[:len(source)] // the source may spell it in another letter case
 	}
 
 	a := accessOf(&r.Effective)
@@ -235,7 +229,7 @@ func (t *Table) match(q *Request) (r, bare *Route, err error) {
 	switch {
 	case r.Auth == policy.AuthDeny:
 		return r, nil, nil
-	case !r.HasUpstream(), r.Stripped != "" && locks.mightReachAny(rest), r.Target.Path != "" && rest.escapesBase():
+	case !r.HasUpstream(), r.mightBecomeLocks(q.Path, rest), r.Target.Path != "" && rest.escapesBase():
 		// The path has no upstream, might become /locks once its prefix is stripped, or might climb out of the
 		// upstream's base path.
 		return nil, nil, ErrNotFound
@@ -245,6 +239,22 @@ func (t *Table) match(q *Request) (r, bare *Route, err error) {
 		return nil, nil, ErrOtherRoute
 	}
 	return r, bare, nil
+}
+
+// mightBecomeLocks reports whether an upstream might take path for /locks once its prefix is stripped. rest is the part
+// after the base route's prefix.
+func (r *Route) mightBecomeLocks(path string, rest parsedPath) bool {
+	if r.stripsAncestor() {
+		var buffer [16]step
+		kept, ok := parsePath(path[len(r.Stripped):], buffer[:0])
+		return !ok || locks.mightReachAny(kept)
+	}
+	return r.Stripped != "" && locks.mightReachAny(rest)
+}
+
+// stripsAncestor reports whether the route strips the prefix of a route above its base, and so keeps the rest of its own.
+func (r *Route) stripsAncestor() bool {
+	return r.Stripped != "" && len(r.Stripped) < len(r.basePrefix())
 }
 
 // mightBeOwn reports whether an upstream might take a path for one of the gateway's own endpoints.

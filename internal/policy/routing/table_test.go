@@ -128,10 +128,10 @@ func TestTable_BlocksOrReportsEachBypass(t *testing.T) {
 			open:      "/admin/reports",
 		},
 		{
-			name:      "inherited auth would open the default upstream",
+			name:      "inherited auth stays at the inherited upstream",
 			proxyAuth: "required",
 			routes:    "/a: {auth: {roles: [anon]}, upstream: http://b}, /a/b: {timeout: 5m}",
-			mistake:   "/a/b: but not its upstream",
+			open:      "/a/b",
 		},
 		{
 			name:      "nested routes that need no warning",

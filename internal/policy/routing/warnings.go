@@ -44,6 +44,9 @@ func closedWarning(r *Route) *Warning {
 	if stricter.basePrefix() == "" && stricter.Upstream == nil {
 		advice += "; to expose the whole upstream, set it only on this route, not in GATEWAY_UPSTREAM"
 	}
+	if r.stripsAncestor() {
+		advice = fmt.Sprintf("it inherits strip_prefix from %.100s, so make it as strict as the other route, or remove it", r.SourceOf("strip_prefix"))
+	}
 	_, ofStricter := contrast(r, stricter)
 	return &Warning{r, fmt.Sprintf("all its requests get 400, because strip_prefix turns them into requests for %s, which %s; %s",
 		stricter.Name(), ofStricter, advice)}
@@ -57,9 +60,6 @@ func openAtHost(r *Route) mistake {
 	}
 
 	w := bypassWarning(r, a)
-	if r.AuthFrom != r.Prefix && r.AuthFrom != "" && r.Upstream == nil && r.parent.Upstream != nil {
-		w.Text += fmt.Sprintf(". It inherits the auth of %s, but not its upstream, so repeat the upstream if you meant the same one", r.parent.Name())
-	}
 	return mistake{route: w.Route, text: w.Text}
 }
 

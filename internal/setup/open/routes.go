@@ -22,7 +22,7 @@ func checkUpstreamSecret(settings configs.Settings, p *policy.Policy) error {
 	}
 
 	for _, route := range p.Routes() {
-		if route.SendSecret {
+		if route.SendSecret && route.Sets("send_secret") {
 			return fmt.Errorf("line %d: route %.100s has send_secret, but GATEWAY_UPSTREAM_SECRET isn't set; "+
 				"set it and restart the gateway, or remove send_secret", route.Line, route.Prefix)
 		}

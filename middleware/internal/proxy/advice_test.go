@@ -39,7 +39,7 @@ func TestAdvice_FollowingItKeepsTheRouteProtected(t *testing.T) {
 			"/a: {auth: off, allowed_ips: 192.0.2.1, upstream: API}", "403",
 		},
 		{
-			"/: {auth: required}, GET /a/*: {auth: required, upstream: API}", "if you add a plain route for this, repeat the upstream",
+			"/: {auth: required}, GET /a/*: {auth: required, upstream: API}", "or add a plain route for this path",
 			"/: {auth: required}, /a: {upstream: API}", "401",
 		},
 	} {

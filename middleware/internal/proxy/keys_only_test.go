@@ -27,7 +27,7 @@ func TestKeyOnly_LeavesAuthorizationToTheAPI(t *testing.T) {
 	g.setPolicy(`projects: {%s: {revoked_keys: [old]}}
 routes:
   /: {auth: required, key_header: X-Key, key_query: key, key_only: true}
-  /optional: {auth: optional, key_query: key, key_only: true}`, project)
+  /optional: {auth: optional, key_header: none, key_query: key, key_only: true}`, project)
 	key := newCredential(t, auth.Grant{Kind: auth.ServiceRole, KeyID: "k"})
 	revoked := newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "old"})
 	other := newCredential(t, auth.Grant{Kind: auth.ServiceRole, KeyID: "other"})

@@ -49,7 +49,7 @@ func TestRoutes_SelectUpstreamAndPath(t *testing.T) {
   /reports: {upstream: ['%[1]s', 'http://127.0.0.1:1'], auth: required}
   /private: {upstream: %[1]s/img/private, strip_prefix: true, auth: required}`, startNamed(t, "files"))
 	for target, want := range map[string]string{
-		"/storages": "api /storages", "/storage/usage": "api /storage/usage", "/admin/health": "api /admin/health", "/admin?/health": "401",
+		"/storages": "api /storages", "/storage/usage": "files /usage /storage", "/admin/health": "api /admin/health", "/admin?/health": "401",
 		"/storage": "files / /storage", "/storage?a": "files /?a /storage", "/storage/a%2Fb//c?d": "files /a%2Fb//c?d /storage",
 		"/images": "files /img /images", "/images/a": "files /img/a /images", "/storage/admin": "files /admin /storage",
 		"/storage/locks/a": "404", "/v1/%4Cocks": "404", "/ADMIN": "400", "/images/../a": "400",

@@ -92,7 +92,7 @@ func TestRouteFields_AreHandledByEveryComponent(t *testing.T) {
 			if field.isWeaker {
 				weaker, stricter = stricter, weaker
 			}
-			got := explain("/v1/a", "/: {%s}, /v1: {strip_prefix: true, %[1]s}, /a: {%s}", weaker, stricter)
+			got := explain("/v1/a", "/: {%s}, /v1: {strip_prefix: true, %[1]s}, /a: {<<: {key_only: false}, %s}", weaker, stricter)
 			if isClosed := strings.Contains(got, "it gets 400"); isClosed != (field.noTerm == "") {
 				t.Errorf("/v1 strips its prefix, and /a is stricter: want 400 for /v1/a, unless the row has noTerm, but got: %s", got)
 			}
@@ -138,6 +138,19 @@ default:
 		"limit_groups heavy inherited from route /admin, line 3",
 		"requests_per_minute 5 inherited from route /, line 2, whose counter it shares",
 		"timeout 5m route /admin/export, line 4")
+}
+
+func TestPolicy_ShowsInheritedUpstreamsAndKeys(t *testing.T) {
+	file := clitest.WritePolicy(t, `routes:
+  /: {auth: deny, key_header: X-Key}
+  /files: {auth: required, upstream: "http://files", strip_prefix: true}
+  /files/big: {max_body: 200MB}
+  /files/public: {auth: off}`)
+
+	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file), "valid policy",
+		"inherited upstreams: /files/big http://files from /files, strip_prefix from /files /files/public http://files from /files")
+	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "explain", file, "--path", "/files/big/a"), `is forwarded as "/big/a"`,
+		"upstream http://files inherited from route /files, line 3", "key_header X-Key inherited from route /, line 2")
 }
 
 func TestPolicy_ShowsPatterns(t *testing.T) {

@@ -171,16 +171,21 @@ func explainRoute(table io.Writer, routes *routing.Table, route *routing.Route, 
 		row("preflight", route.Preflight, "the default for its auth")
 	}
 
-	rowIf(route.KeyScheme != "", "key_scheme", route.KeyScheme, base)
-	rowIf(route.KeyHeader != "", "key_header", route.KeyHeader, base)
-	rowIf(route.KeyHeader == "", "key_header", "none", "built in")
-	rowIf(route.KeyQuery != "", "key_query", route.KeyQuery, base)
-	rowIf(route.KeyOnly, "key_only", "true", base)
+	forwardingRow := func(field, value string) {
+		if source := route.SourceOf(field); source != "" {
+			row(field, value, setBy(source))
+		}
+	}
+	forwardingRow("key_scheme", cmp.Or(route.KeyScheme, "Bearer"))
+	forwardingRow("key_header", cmp.Or(route.KeyHeader, "none"))
+	rowIf(route.SourceOf("key_header") == "", "key_header", "none", "built in")
+	forwardingRow("key_query", cmp.Or(route.KeyQuery, "none"))
+	forwardingRow("key_only", strconv.FormatBool(route.KeyOnly))
 
-	rowIf(route.Upstream != nil, "upstream", strings.Join(route.Upstream, ","), base)
+	forwardingRow("upstream", strings.Join(route.Upstream, ","))
 	rowIf(route.Upstream == nil, "upstream", cmp.Or(defaultUpstream, "not set here"), "GATEWAY_UPSTREAM")
-	rowIf(route.StripPrefix, "strip_prefix", "true", base)
-	rowIf(route.SendSecret, "send_secret", "true", base)
+	forwardingRow("strip_prefix", strconv.FormatBool(route.StripPrefix))
+	forwardingRow("send_secret", strconv.FormatBool(route.SendSecret))
 	rowIf(route.APIIgnoresMethodField, "api_ignores_method_field", "true", base)
 
 	rowIf(route.Unbilled, "billable", "false", own)

@@ -10,12 +10,13 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/headerrules"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// maxSummarized caps the length of each list in the summary. Public paths are always listed in full.
+// maxSummarized caps the length of each list in the summary. Public paths and inherited upstreams are listed in full.
 const maxSummarized = 50
 
 // summarize prints a summary of the policy, so that its author can confirm that it was parsed as intended.
@@ -126,7 +127,29 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 	if more := len(routes) - maxSummarized; more > 0 {
 		fmt.Fprintf(out, "  and %d more\n", more)
 	}
+	summarizeInheritedUpstreams(out, routes)
 	PrintOpenPaths(out, routes)
+}
+
+// summarizeInheritedUpstreams lists the plain routes that forward requests like a route above them.
+func summarizeInheritedUpstreams(out io.Writer, routes []*routing.Route) {
+	heading := "inherited upstreams:\n"
+	for _, r := range routes {
+		var inherited []string
+		add := func(field string, hasValue bool, text string) {
+			if hasValue && !r.Sets(field) {
+				inherited = append(inherited, text+" from "+r.SourceOf(field))
+			}
+		}
+		add("upstream", r.Upstream != nil, strings.Join(r.Upstream, ","))
+		add("strip_prefix", r.Stripped != "", "strip_prefix")
+		add("send_secret", r.SendSecret, "send_secret")
+
+		if len(inherited) > 0 && !r.IsPattern() && r.Auth != policy.AuthDeny {
+			fmt.Fprintf(out, "%s  %s\t%s\n", heading, r.Prefix, strings.Join(inherited, ", "))
+			heading = ""
+		}
+	}
 }
 
 // joinNames joins names with commas, truncating the list after maxSummarized entries.
