@@ -20,7 +20,8 @@ func TestGuard_KeepsRequestIDSetByTheHostApp(t *testing.T) {
 		}
 		host.Set("X-Request-ID", "app-7")
 
-		g := &guardedRequest{first: &checkpoint{Handlers: Handlers{shared: &hostState{}}}, request: requesttest.RequestFrom("192.0.2.1", &request.Record{Event: audit.Event{RequestID: "id", Operation: audit.Forward}})}
+		check := &checkpoint{Handlers: Handlers{shared: &hostState{}}}
+		g := &guardedRequest{first: check, request: requesttest.RequestFrom("192.0.2.1", &request.Record{Event: audit.Event{RequestID: "id", Operation: audit.Forward}})}
 		if err := g.refuse(host, request.Forbidden("No.")); err != nil {
 			t.Fatal(err)
 		}
