@@ -15,16 +15,16 @@ func TestAdvice_SaysWhereARouteLimitBelongs(t *testing.T) {
 	})
 }
 
-func TestAdvice_RestoresRevocationsAfterEntryIsDeleted(t *testing.T) {
-	original := parse(t, inProject("revoked_keys: [a]"))
+func TestAdvice_RestoresSuspensionAfterEntryIsDeleted(t *testing.T) {
+	original := parse(t, inProject("suspended: fully"))
 	warnings := parse(t, "{}").unblockedWarnings(original)
 	const want = "restore the entry, or set unlisted_projects: deny, which refuses all unlisted projects, even their lock holders"
 	if len(warnings) != 1 || !strings.Contains(warnings[0].Error(), want) {
 		t.Fatalf("deleting an entry: got warnings %q, want %q", warnings, want)
 	}
 
-	if !original.Project(billing).Revoked("a") || original.Project(other).Denied {
-		t.Error("restoring the entry: the key works or another project is denied, want only the key refused")
+	if !original.Project(billing).Denied || original.Project(other).Denied {
+		t.Error("restoring the entry: the project is admitted or another one is denied, want only this one refused")
 	}
 	if denying := parse(t, denyUnlisted); !denying.Project(billing).Denied || !denying.Project(other).Denied {
 		t.Error("denying unlisted projects: one of them is admitted, want both refused")
