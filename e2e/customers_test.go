@@ -44,7 +44,7 @@ func TestCustomers_RemovalEndsAllAccessOnBothGateways(t *testing.T) {
 
 	for _, g := range []*harness.Gateway{first, second} {
 		for _, grant := range []auth.Grant{
-			{Kind: auth.ServiceRole, KeyID: "worker"}, {Kind: auth.ServiceRole, KeyID: "leaked"}, {Kind: auth.Anon},
+			{Kind: auth.ServiceRole, KeyID: "worker"}, {Kind: auth.Anon},
 			{Kind: auth.AuthUser, UserID: "ada", ExpiresAt: time.Now().Add(time.Hour)},
 		} {
 			grant.Project = customer
@@ -55,6 +55,9 @@ func TestCustomers_RemovalEndsAllAccessOnBothGateways(t *testing.T) {
 				t.Errorf("got audit line %v, want a reason that says the project isn't listed", line)
 			}
 		}
+		leaked := g.ClientWith(t, fixture.KeyOf(t, g, customer, "leaked"))
+		leaked.Read("report").Want(http.StatusUnauthorized, "unauthorized").Mentions("revoked")
+
 		g.Client(t, other).Read("report").Free()
 		wantOverdue(t, g, false)
 	}

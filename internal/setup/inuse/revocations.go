@@ -32,17 +32,17 @@ type Revocations struct {
 
 	mu        sync.Mutex
 	file      *policy.Policy
-	listed    keySet // revoked by file
-	stored    keySet // in the store, as far as this gateway knows; nil until the store has answered
-	unsaved   keySet // no longer listed, but possibly missing from the store
-	forgotten keySet // to be removed from the store
+	listed    keySet // keys that file revokes
+	stored    keySet // keys in the store, as far as this gateway knows; nil until the store has answered
+	unsaved   keySet // keys that no entry lists any more, and that the store may lack
+	forgotten keySet // keys to remove from the store
 
 	markers, lostMarkers []string // see markerPrefix
 
 	isChanged bool      // true if listed or unsaved may have keys to add
 	leftOut   int       // keys that didn't fit in the last write
 	failures  int       // consecutive failed writes
-	lastErr   error     // from the last write
+	lastErr   error     // result of the last write
 	retryAt   time.Time // earliest time to repeat a failed write
 }
 

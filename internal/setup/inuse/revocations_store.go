@@ -90,7 +90,7 @@ func (r *Revocations) isDue(isServing bool) bool {
 // recordChange is one update of the record.
 type recordChange struct {
 	added, removed []policy.RevokedKey
-	markers        []string // to be added
+	markers        []string // markers to add
 }
 
 // save updates the record, which load must just have read. Only a serving gateway removes keys, so that a failed start
