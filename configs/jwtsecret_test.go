@@ -84,9 +84,12 @@ func TestSecretFile_GivesTheSameSecretsInEveryTextEncoding(t *testing.T) {
 	}
 }
 
-func TestSecretVariable_FollowsTheRulesForALine(t *testing.T) {
-	if got := secretTexts(accept(t, environ("GATEWAY_JWT_SECRET", "\ufeff"+random+" \r"), "")); !slices.Equal(got, []string{random}) {
-		t.Errorf("padded variable: got secrets %q, want only %q", got, random)
+func TestSecretVariable_MustBeOnlyTheSecret(t *testing.T) {
+	if got := secretTexts(accept(t, environ("GATEWAY_JWT_SECRET", random+"\r"), "")); !slices.Equal(got, []string{random}) {
+		t.Errorf("variable from a file with CRLF: got secrets %q, want only %q", got, random)
+	}
+	for _, padded := range []string{random + " ", "\t" + random, "\ufeff" + random} {
+		refuse(t, environ("GATEWAY_JWT_SECRET", padded), "spaces or invisible characters around it")
 	}
 	refuse(t, environ("GATEWAY_JWT_SECRET", `"`+random+`"`), "in quotes")
 	refuse(t, environ("GATEWAY_JWT_SECRET", random+" # since July"), "a comment follows")
