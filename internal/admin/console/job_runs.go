@@ -45,9 +45,20 @@ func (c *Console) abandonedRun(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	data := c.readLock(ctx, project, job.Name, runs[i].EndedAt)
-	data.FailedRun = &runs[i]
+	data := &lockData{Project: job.Project, Key: job.Name, History: c.history(), FailedRun: &runs[i]}
+	data.readUntil(ctx, runs[i].EndedAt)
 	c.render(w, r, http.StatusOK, "lock", data)
+}
+
+// showExpiry ends the run's lease at the run's end. The events up to that time can't show that the lease expired.
+func (r Run) showExpiry(leases []*ownership.Period) {
+	for _, lease := range leases {
+		if lease.Ending == ownership.Unseen && lease.Start.Equal(r.StartedAt) {
+			lease.Ending = ownership.Expired
+			lease.End = r.EndedAt
+			lease.EndIsLowerBound = r.EndIsLowerBound
+		}
+	}
 }
 
 // readRuns returns a job's latest runs, oldest first.

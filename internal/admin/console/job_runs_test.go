@@ -71,6 +71,6 @@ func TestRun_StartsWithTheReasonForADeadWorkersFailure(t *testing.T) {
 
 	job := display.JobPath(f.project, "report")
 	page := f.click(job, run.EndedAt.UTC().Format("2 Jan 15:04:05")) // the run's bar in the chart
-	f.wantOrder(page, "The job failed</b>: no result was reported", "cron-1", job, "History", "Latest requests")
+	f.wantOrder(page, "The job failed</b>: no result was reported", "cron-1", job, "History", "due to expire", "!no end was recorded", "Latest requests")
 	f.want(job+"/runs/1", http.StatusNotFound, "Run not found")
 }
