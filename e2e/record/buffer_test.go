@@ -19,7 +19,7 @@ func (r *recording) useBufferedRoute() {
 
 	response, body, err := harness.ReadResponse(bufio.NewReader(conn), false)
 	must(r.t, err)
-	if response.StatusCode != http.StatusServiceUnavailable {
-		r.t.Fatalf("uploading %d bytes: got %d %s, want status 503", size, response.StatusCode, body)
+	if response.StatusCode != http.StatusRequestEntityTooLarge {
+		r.t.Fatalf("uploading %d bytes: got %d %s, want status 413", size, response.StatusCode, body)
 	}
 }
