@@ -117,10 +117,11 @@ func TestCheck_ConnectsToTheUpstream(t *testing.T) {
 func TestCheck_PrintsWarnings(t *testing.T) {
 	environ := map[string]string{
 		"GATEWAY_STORE":       "bolt://" + filepath.Join(t.TempDir(), "locks.db"),
-		"GATEWAY_JWT_SECRET":  strings.Repeat("k", 32) + " ",
+		"GATEWAY_JWT_SECRET":  strings.Repeat("k", 32),
+		"GATEWAY_JWT_ISSUER":  `"acme"`,
 		"GATEWAY_POLICY_FILE": clitest.WritePolicy(t, "default: {requests_per_minute: 5, caller_requests_per_minute: 5}"),
 	}
-	clitest.WantTexts(t, clitest.Printed(t, app, environ, "", "check"), "warning: GATEWAY_JWT_SECRET", "make it lower", ":1: requests_per_minute: has no effect")
+	clitest.WantTexts(t, clitest.Printed(t, app, environ, "", "check"), "warning: GATEWAY_JWT_ISSUER", "make it lower", ":1: requests_per_minute: has no effect")
 	strict := app.Run(t.Context(), cli.Env{Environ: environ, Stdout: io.Discard, Stderr: io.Discard}, []string{"check", "--strict"})
 	clitest.WantTexts(t, fmt.Sprint(strict), "--strict: fix")
 }
