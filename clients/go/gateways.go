@@ -30,7 +30,19 @@ const (
 // gateways is a list of two or more gateways that share a store.
 type gateways struct {
 	urls    []string
-	current atomic.Int64 // index of the URL that requests try first
+	current atomic.Int64  // index of the URL that requests try first
+	isSlow  []atomic.Bool // by index; a slow gateway always gets the usual timeout
+}
+
+// noteSpeed records how long a gateway took to serve a request. A response during the request's wait says nothing
+// about the gateway's speed, unless it was quick.
+func (g *gateways) noteSpeed(index int, took, wait time.Duration) {
+	switch {
+	case took < shortTimeout:
+		g.isSlow[index].Store(false)
+	case took >= wait+shortTimeout:
+		g.isSlow[index].Store(true)
+	}
 }
 
 // failure is an attempt to which no gateway gave a usable response.
@@ -40,34 +52,48 @@ type failure struct {
 	err   error
 }
 
-// sendToAny sends a request to the current gateway, and then to each of the others until one of them serves it.
+// sendToAny sends a request to the current gateway, and then to each of the others until one of them serves it. If none
+// does, it returns to those that it gave up on early, since they may only be slow.
 func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 	urls := c.gateways.urls
 	first := int(c.gateways.current.Load())
 	var failures []failure
 
+	var order []int
 	for n := range urls {
-		index := (first + n) % len(urls)
+		order = append(order, (first+n)%len(urls))
+	}
+
+	for n := 0; n < len(order); n++ {
+		index := order[n]
 		one := *c
 		one.url = urls[index]
 
 		var err error
-		if isLast := n == len(urls)-1; isLast {
-			err = one.sendPrepared(ctx, r.prepared(), result) // keep the usual timeout, so that slow gateways still work
+		var wasCutShort bool
+		attempt, sent := r.prepared(), time.Now()
+		if hasUntried := n < len(urls)-1; hasUntried && !c.gateways.isSlow[index].Load() {
+			wasCutShort, err = one.sendImpatiently(ctx, attempt, result)
 		} else {
-			err = one.sendImpatiently(ctx, r.prepared(), result)
+			err = one.sendPrepared(ctx, attempt, result)
+		}
+		if wasCutShort {
+			order = append(order, index)
 		}
 
 		if _, ok := errors.AsType[keyError](err); ok {
 			return err
 		}
 		if isServed(err) {
+			c.gateways.noteSpeed(index, time.Since(sent), attempt.wait)
 			if index != first && c.gateways.current.CompareAndSwap(int64(first), int64(index)) {
 				c.logFailover(ctx, hostOf(one.url), errors.New(describe(failures)))
 			}
 			return withDoubt(err, failures)
 		}
 
+		err = withDoubt(err, failures) // this may replace a failure that was in doubt
+		failures = slices.DeleteFunc(failures, func(f failure) bool { return f.index == index })
 		failures = append(failures, failure{index, hostOf(one.url), err})
 		if ctx.Err() != nil || (r.mayMoveOn != nil && !r.mayMoveOn()) {
 			break
@@ -76,13 +102,15 @@ func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 	return withDoubt(unavailableError{failures}, failures)
 }
 
-// sendImpatiently sends a request, but gives up early on a gateway that may be frozen or unreachable.
-func (c *Client) sendImpatiently(ctx context.Context, r request, result any) error {
-	limit := r.wait + failoverTimeout
+// sendImpatiently sends a request, but gives up early on a gateway that may be frozen or unreachable. It reports whether
+// the request timed out although its usual timeout is longer.
+func (c *Client) sendImpatiently(ctx context.Context, r request, result any) (wasCutShort bool, err error) {
+	limit := failoverTimeout
 	if r.method == http.MethodDelete {
 		limit = shortTimeout // leaves part of releaseLinger for the next gateway
 	}
-	r.timeout = min(r.timeout, limit)
+	hasMoreTime := r.timeout > limit
+	r.timeout = min(r.timeout, r.wait+limit)
 
 	// A request that waits for its lock has a long timeout, but connecting mustn't take that long.
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -95,7 +123,11 @@ func (c *Client) sendImpatiently(ctx context.Context, r request, result any) err
 			GotConn: func(httptrace.GotConnInfo) { connecting.Stop() },
 		})
 	}
-	return c.sendPrepared(ctx, r, result)
+
+	sent := time.Now()
+	err = c.sendPrepared(ctx, r, result)
+	timedOut := ctx.Err() != nil || time.Since(sent) >= r.timeout
+	return hasMoreTime && timedOut, err
 }
 
 // isServed reports whether err is nil or a refusal that the other gateways would repeat.

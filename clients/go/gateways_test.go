@@ -13,7 +13,7 @@ import (
 
 const twoGateways = "http://gw1.example.com,http://gw2.example.com"
 
-// A job's first request may wait for 25 seconds, but a gateway that drops packets must not delay it that long.
+// A request for a held lock may wait for 25 seconds, but a gateway that drops packets must not delay it that long.
 func TestGateways_WaitingRequestGivesUpOnASlowConnection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
@@ -31,7 +31,7 @@ func TestGateways_WaitingRequestGivesUpOnASlowConnection(t *testing.T) {
 			return nil, errors.New("no route")
 		}}
 
-		_, _ = client.Once(ctx, "job", time.Hour, nil)
+		_ = client.send(ctx, request{method: http.MethodPost, wait: maxRequestWait, timeout: time.Minute}, nil)
 		if secondDial != failoverTimeout {
 			t.Errorf("the client tried the second gateway after %v, want %v", secondDial, failoverTimeout)
 		}

@@ -1,7 +1,7 @@
 // @ts-check
 
 import { isAnswer, isFromGateway } from './contact.js'
-import { hadNoEffect, isPermanent, isUnknownHost, markInDoubt } from './failures.js'
+import { hadNoEffect, isPermanent, isUnknownHost, markInDoubt, Timeout } from './failures.js'
 
 /** @import { Endpoint, Request as BaseRequest } from './endpoint.js' */
 /** @import { Failure } from './failures.js' */
@@ -9,7 +9,6 @@ import { hadNoEffect, isPermanent, isUnknownHost, markInDoubt } from './failures
 /**
  * @typedef {object} Timing
  * @property {() => Partial<BaseRequest>} [refresh] returns the fields that depend on the time, before each further gateway
- * @property {number} [tryUntil] when to stop trying further gateways, as a performance.now() timestamp
  */
 
 /** @typedef {BaseRequest & Timing} Request */
@@ -27,6 +26,8 @@ const changeReleaseAfter = 2000
 export class Failover {
   #endpoints
   #current
+  /** @type {Set<Endpoint>} slow gateways always get the usual timeout */
+  #slow = new Set()
 
   /** @param {Endpoint[]} endpoints */
   constructor(endpoints) {
@@ -41,7 +42,8 @@ export class Failover {
   }
 
   /**
-   * Tries each gateway at most once. Pauses and retries are left to the caller.
+   * Tries each gateway, and then returns to those that it gave up on early, since they may only be slow. Pauses and
+   * other retries are left to the caller.
    * @param {Request} request
    * @param {AbortSignal} [signal]
    */
@@ -50,25 +52,42 @@ export class Failover {
     /** @type {Failures} */
     const failures = new Map()
 
-    for (const endpoint of order) {
-      if (failures.size > 0 && performance.now() >= (request.tryUntil ?? Infinity)) break
-      const attempt = failures.size > 0 ? { ...request, ...request.refresh?.() } : request
+    for (const [step, endpoint] of order.entries()) {
+      const attempt = step > 0 ? { ...request, ...request.refresh?.() } : request
+      const isHurried = step < this.#endpoints.length - 1 && !this.#slow.has(endpoint)
+      const sent = performance.now()
+      const noteAnswer = () => {
+        this.#noteSpeed(endpoint, performance.now() - sent, waitOf(attempt))
+        this.#noteAnswer(endpoint, failures)
+      }
 
       try {
-        const body = await endpoint.send(endpoint === order.at(-1) ? attempt : hurried(attempt), signal)
-        this.#noteAnswer(endpoint, failures)
+        const body = await endpoint.send(isHurried ? hurried(attempt) : attempt, signal)
+        noteAnswer()
         return body
       } catch (error) {
         if (signal?.aborted) throw error
         const failure = /** @type {Failure} */ (error)
         if (isAnswer(failure)) {
-          this.#noteAnswer(endpoint, failures)
+          noteAnswer()
           throw withDoubt(failure, failures)
         }
-        failures.set(endpoint, failure)
+        failures.set(endpoint, withDoubt(failure, failures)) // this may replace a failure that was in doubt
+        if (isHurried && failure instanceof Timeout && attempt.timeout > limitOf(attempt)) order.push(endpoint)
       }
     }
     throw this.#summarize(failures)
+  }
+
+  /**
+   * Records whether a gateway is slow. An answer during the request's wait says nothing about that, unless it was quick.
+   * @param {Endpoint} endpoint
+   * @param {number} took
+   * @param {number} wait
+   */
+  #noteSpeed(endpoint, took, wait) {
+    if (took < changeReleaseAfter) this.#slow.delete(endpoint)
+    else if (took >= wait + changeReleaseAfter) this.#slow.add(endpoint)
   }
 
   /**
@@ -78,7 +97,7 @@ export class Failover {
    */
   #noteAnswer(endpoint, failures) {
     const [first] = failures.keys()
-    if (first !== this.#current) return
+    if (first !== this.#current || first === endpoint) return
 
     this.#current = endpoint
     process.emitWarning(`locks: changed to the gateway ${endpoint.host}: ${this.#describe(failures)}`)
@@ -114,9 +133,19 @@ export class Failover {
  * @returns {Request}
  */
 function hurried(request) {
-  const limit = request.method === 'DELETE' ? changeReleaseAfter : changeAfter
-  const wait = 1000 * Number(request.headers?.Prefer?.replace('wait=', '') ?? 0)
+  const limit = limitOf(request)
+  const wait = waitOf(request)
   return { ...request, timeout: Math.min(request.timeout, wait + limit), connectTimeout: wait > 0 ? limit : undefined }
+}
+
+/** @param {Request} request */
+function limitOf(request) {
+  return request.method === 'DELETE' ? changeReleaseAfter : changeAfter
+}
+
+/** @param {Request} request */
+function waitOf(request) {
+  return 1000 * Number(request.headers?.Prefer?.replace('wait=', '') ?? 0)
 }
 
 /**

@@ -36,9 +36,6 @@ class JobTurn(Protocol):
     def covering_run(self, response: Response) -> object:
         """Returns the run that makes this one unnecessary, or None."""
 
-    def is_in_time(self) -> bool:
-        """Reports whether the gateway would still know if another process had done this run."""
-
 
 class Acquisition:
     """Waits for a lock."""
@@ -55,11 +52,21 @@ class Acquisition:
         self.is_host_known = False
 
         # The first request normally doesn't wait, so a wrong URL or a nested call is detected immediately. Jobs skip
-        # that extra request because many of them start at the same time and share one quota.
-        self.is_waiting = turn is not None and not self.enclosing_tokens()
+        # that extra request because many of them start at the same time and share one quota. With several gateways they
+        # don't skip it: while it waited at a frozen one, the last run's mark could expire.
+        self.is_waiting = turn is not None and not lease.gateways.are_several() and not self.enclosing_tokens()
 
     def left(self) -> float:
         return self.wait - (now() - self.started)
+
+    def is_too_late(self, period: float) -> bool:
+        """Reports whether failed gateways delayed the acquire so much that another run's mark, which lasts `period`, may be gone.
+
+        A standby knows of another worker, so it doesn't take over once its wait has ended.
+        """
+        delay = self.sent - self.started
+        missed_wait = self.is_waiting and delay >= self.wait + 1  # the last retry comes just as the wait ends
+        return self.lease.gateways.are_several() and (missed_wait or delay >= period)
 
     @contextmanager
     def held(self) -> Iterator[Response]:
@@ -95,7 +102,7 @@ class Acquisition:
         """Tries to acquire the lock once. On success, the lease has most of its TTL left."""
         lease = self.lease
         try:
-            granted = lease.extend(self.request, may_continue=lambda: not self.turn or self.turn.is_in_time())
+            granted = lease.extend(self.request)
         except BaseException:  # such as Ctrl-C
             lease.may_hold = True
             time.sleep(max(0, self.sent + 1 - now()))  # so that the release doesn't overtake the acquire

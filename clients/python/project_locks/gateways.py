@@ -5,8 +5,9 @@ from __future__ import annotations
 import functools
 import logging
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
+from .clock import now
 from .endpoint import Endpoint, Request
 from .response import Response
 from .settings import URL, Credential, read_urls
@@ -24,6 +25,7 @@ class Current:
     """The gateway that gets each request first. There's no mutex, because a fork or a starved thread could keep it locked."""
 
     index: int = 0
+    slow: set[int] = field(default_factory=set)  # gateways that always get the usual timeout
 
 
 @functools.lru_cache(maxsize=64)
@@ -46,28 +48,34 @@ class Gateways:
         self.logged: set[tuple[str, int, bool]] = set()  # kinds of failure logged since the last success
 
     def send(self, build: Callable[[], Request], may_continue: Callable[[], bool] = lambda: True) -> Response:
-        """Tries each gateway once, until one answers or may_continue returns False.
+        """Tries each gateway until one answers or may_continue returns False.
 
+        If none answers, it returns to those that it gave up on early, since they may only be slow.
         It builds the request again for each gateway, because timeouts and some headers depend on the time.
         """
-        if len(self.endpoints) == 1:
+        if not self.are_several():
             return self.send_to(0, build())
 
         count = len(self.endpoints)
         first = self.current.index
         failures: dict[int, Response] = {}  # by index, in the order tried
-        for step in range(count):
+        order = [(first + step) % count for step in range(count)]
+        for step, index in enumerate(order):
             if step > 0 and not may_continue():
                 break
 
-            index = (first + step) % count
             request = build()
             request.headers["X-Volcano-Gateways"] = str(count)  # a gateway with a local store refuses the request
-            response = self.send_to(index, request if step == count - 1 else hurried(request))
+            is_hurried = step < count - 1 and index not in self.current.slow
+            response = self.send_to(index, hurried(request) if is_hurried else request)
             if response.is_answer():
+                self.note_speed(index, now() - response.sent, request.wait or 0)
                 self.note_change(first, index, response, failures)
                 return replace(response, in_doubt=may_have_had_effect(failures))
-            failures[index] = response
+
+            failures[index] = replace(response, in_doubt=may_have_had_effect(failures))  # may replace one that was in doubt
+            if is_hurried and was_cut_short(request, response):
+                order.append(index)
 
         return replace(
             min(failures.values(), key=hopelessness),
@@ -76,10 +84,20 @@ class Gateways:
             in_doubt=may_have_had_effect(failures),
         )
 
+    def are_several(self) -> bool:
+        return len(self.endpoints) > 1
+
     def send_to(self, index: int, request: Request) -> Response:
         response = self.endpoints[index].send(request)
         self.reached = self.reached or response.from_gateway
         return response
+
+    def note_speed(self, index: int, took: float, wait: float) -> None:
+        """Records whether a gateway is slow. An answer during the request's wait says nothing about that, unless it was quick."""
+        if took < CHANGE_RELEASE_AFTER:
+            self.current.slow.discard(index)
+        elif took >= wait + CHANGE_RELEASE_AFTER:
+            self.current.slow.add(index)
 
     def note_change(self, first: int, index: int, answer: Response, failures: dict[int, Response]) -> None:
         """Makes the gateway that answered the current one, unless another request has changed that in the meantime."""
@@ -116,9 +134,19 @@ class Gateways:
 
 def hurried(request: Request) -> Request:
     """Shortens a request's timeouts, so that a gateway that hangs leaves time for the next one."""
-    limit = CHANGE_RELEASE_AFTER if request.method == "DELETE" else CHANGE_AFTER
+    limit = limit_of(request)
     timeout = min(request.timeout, (request.wait or 0) + limit)
     return replace(request, timeout=timeout, connect_timeout=min(timeout, limit))
+
+
+def limit_of(request: Request) -> float:
+    return CHANGE_RELEASE_AFTER if request.method == "DELETE" else CHANGE_AFTER
+
+
+def was_cut_short(request: Request, failure: Response) -> bool:
+    """Reports whether a hurried request timed out although its usual timeout is longer."""
+    allowed = hurried(request).timeout if failure.connected else limit_of(request)
+    return request.timeout > limit_of(request) and now() >= failure.sent + allowed
 
 
 def may_have_had_effect(failures: dict[int, Response]) -> bool:

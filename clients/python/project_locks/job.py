@@ -64,14 +64,14 @@ class Turn:
     def header(self, text: str) -> dict[str, str]:
         return {"X-Volcano-Job": f"{text}; overdue={self.overdue}" if self.overdue else text}
 
-    def is_in_time(self) -> bool:
-        """Reports whether the mark of a run that started along with this call would still exist."""
-        return now() - self.called < self.period
-
     def take(self, wait: float, work: Callable[[Lease], object]) -> bool:
+        acquisition = Acquisition(self.lease, wait, self)
         try:
-            with Acquisition(self.lease, wait, self).held() as granted:
+            with acquisition.held() as granted:
                 other = self.covering_run(granted)
+                if not other and acquisition.is_too_late(self.period):
+                    raise RuntimeError(f"{self.lease.key}: gave up this turn: changing gateways took so long that "
+                                       "another worker's run may have been forgotten")
                 if not other:
                     return self.run(granted, work)
         except NotAcquired as error:
@@ -101,7 +101,9 @@ class Turn:
         responded = seconds(job["now"])
         called = responded - (response.received - self.called)
 
-        if responded - started < self.period or ended > called:
+        # Time lost at a failed gateway must not make the job due again.
+        as_of = called if self.lease.gateways.are_several() else responded
+        if as_of - started < self.period or ended > called:
             return OtherRun(named[1] if named else holder, called - started)
         return None
 
