@@ -53,7 +53,7 @@ func (t *Table) mistakes() []mistake {
 			break
 		}
 
-		all := []mistake{openAtHost(r)}
+		all := []mistake{openAtHost(r), t.unclearSecret(r)}
 		if t.HasPatterns() {
 			bypass := mistake{route: r, text: t.otherEntrance(r, entrances)}
 			all = append(all, t.openBelow(r), t.refusedPost(r, flagged), bypass, t.unlistedMethods(r, reported), t.liftedMethod(r), t.unlockedSubpaths(r))

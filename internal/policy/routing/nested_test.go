@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 func TestNestedRoute_InheritsWhereItsRequestsGo(t *testing.T) {
@@ -106,6 +109,34 @@ func TestNestedRoute_OpensNoSecondWayToAProtectedPath(t *testing.T) {
 		}
 		if got, mistakes := strings.Join(warned, " "), table.mistakes(); got != c.warned || len(mistakes) > 0 {
 			t.Errorf("%s: got warnings about %q and %d errors, want warnings about %q and no error", c.routes, got, len(mistakes), c.warned)
+		}
+	}
+}
+
+func TestNestedRoute_MustSayWhichAPIGetsTheSecret(t *testing.T) {
+	const nested = "/: {upstream: http://web}, /a: {send_secret: true}"
+	for _, c := range []struct {
+		defaultHost, routes string
+		isRefused           bool
+	}{
+		{"api", nested, true},
+		{"api", "/: {upstream: http://web, send_secret: false}, /a: {}, /a/b: {send_secret: true}, GET /a/b/*: {}", true},
+
+		{"", nested, false},
+		{"web", nested, false},
+		{"api", nested + ", /b: {upstream: http://web/b, send_secret: true}", false},
+		{"api", "/: {upstream: http://web}, /a: {upstream: http://web, send_secret: true}, /a/b: {}", false},
+		{"api", "/: {upstream: http://web, send_secret: true}, /a: {send_secret: false}, /a/b: {send_secret: true}", false},
+		{"api", "/: {}, /a: {send_secret: true}", false},
+	} {
+		parsed, err := policy.Parse("p", []byte("routes: {"+c.routes+"}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		err = Check(configs.Settings{Upstream: configs.UpstreamURL{Scheme: "http", Host: c.defaultHost}}, parsed)
+		if (err != nil) != c.isRefused || (err != nil && strings.Count(err.Error(), "which API") != 1) {
+			t.Errorf("%s with GATEWAY_UPSTREAM at %q: got error %v, want one about the secret: %t", c.routes, c.defaultHost, err, c.isRefused)
 		}
 	}
 }

@@ -60,6 +60,8 @@ type Table struct {
 	stems    patternTree  // the plain routes other than "/", for finding those that a suffix may hide
 	methods  []string     // the subset of allMethods that routes use; the rest are routed like otherMethods
 
+	defaultUpstream upstream.URL // GATEWAY_UPSTREAM; zero if it isn't set
+
 	hasRegistry bool // true if the gateway serves /registry
 	hasRewrites bool // true if some route changes the paths that it forwards
 	isInApp     bool // see InApp
@@ -91,7 +93,7 @@ func build(settings configs.Settings, given []policy.Route) *Table {
 		given = slices.Concat([]policy.Route{{}}, given)
 	}
 
-	t := &Table{hasRegistry: settings.Registry.Scheme != ""}
+	t := &Table{defaultUpstream: upstream.URL(settings.Upstream), hasRegistry: settings.Registry.Scheme != ""}
 	for i, g := range given {
 		r := &Route{Effective: g, Given: g, Index: i, key: routekey.Of(g.Prefix)}
 		t.routes = append(t.routes, r)
