@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
@@ -22,13 +23,14 @@ const (
 	secondAddress = "127.0.0.3"
 )
 
-// mockDNS is a name server that gives the same response for every name.
+// mockDNS is a name server that gives the same response for every name in its domain.
 type mockDNS struct {
 	net.PacketConn
 
 	mu      sync.Mutex
 	state   dnsState
 	address string
+	domain  string // if set, names outside it don't exist
 	queries int    // IPv4 queries since the last call to set
 	onQuery func() // called with mu held before each IPv4 response; may be nil
 }
@@ -77,7 +79,7 @@ func (s *mockDNS) respond(query []byte) []byte {
 		return nil
 	case s.state == failing:
 		m.RCode = dnsmessage.RCodeServerFailure
-	case s.state == deleted:
+	case s.state == deleted, !strings.HasSuffix(question.Name.String(), s.domain+"."):
 		m.RCode = dnsmessage.RCodeNameError
 	case question.Type == dnsmessage.TypeA:
 		m.Answers = []dnsmessage.Resource{{
@@ -97,13 +99,14 @@ func (s *mockDNS) set(state dnsState, address string, onQuery func()) {
 
 // isolate reruns the test in its own network, whose name server is at the given IP address and where every address
 // accepts connections on port 80. It reports whether the caller is in that network.
-func isolate(t *testing.T, nameServer string) bool {
+func isolate(t *testing.T, nameServer, searchDomain string) bool {
 	if !testkit.InNetworkNamespace(t) {
 		return false
 	}
 
 	config := filepath.Join(t.TempDir(), "resolv.conf")
-	if err := os.WriteFile(config, []byte("nameserver "+nameServer+"\nsearch .\noptions ndots:0\n"), 0o600); err != nil {
+	text := "nameserver " + nameServer + "\nsearch " + searchDomain + "\noptions ndots:0\n"
+	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	testkit.Mount(t, config, "/etc/resolv.conf")
@@ -149,7 +152,7 @@ func usedPool(t *testing.T, s *mockDNS, host string) *Pool {
 
 func TestDocker_ConnectsOnlyToTheNamedContainer(t *testing.T) {
 	t.Parallel()
-	if !isolate(t, "127.0.0.11") {
+	if !isolate(t, "127.0.0.11", ".") {
 		return
 	}
 
@@ -215,11 +218,29 @@ func TestDocker_ConnectsOnlyToTheNamedContainer(t *testing.T) {
 
 func TestDocker_OtherNameServersAreNotAskedToConfirm(t *testing.T) {
 	t.Parallel()
-	if !isolate(t, "127.0.0.12") {
+	if !isolate(t, "127.0.0.12", ".") {
 		return
 	}
 
 	s := startMockDNS(t, "127.0.0.12:53")
+	p := usedPool(t, s, "api")
+	s.set(failing, "", nil)
+	if got := reached(t.Context(), p); got != firstAddress {
+		t.Errorf("while DNS is failing: got %q, want %s", got, firstAddress)
+	}
+}
+
+func TestDocker_NameFromASearchDomainKeepsItsAddress(t *testing.T) {
+	t.Parallel()
+	if !isolate(t, "127.0.0.11", "corp.example") {
+		return
+	}
+
+	s := startMockDNS(t, "127.0.0.11:53")
+	s.mu.Lock()
+	s.domain = "corp.example" // Docker forwards these names to the host's name servers
+	s.mu.Unlock()
+
 	p := usedPool(t, s, "api")
 	s.set(failing, "", nil)
 	if got := reached(t.Context(), p); got != firstAddress {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"strings"
 	"sync/atomic"
 	"syscall"
 )
@@ -42,7 +41,7 @@ func lookUp(ctx context.Context, family, name string) (lookupResult, error) {
 	addresses, err := resolver.LookupNetIP(ctx, family, name)
 	found := lookupResult{
 		addresses:    addresses,
-		isContainer:  queries.dockerAnswered.Load() && !strings.Contains(name, "."),
+		isContainer:  queries.foundContainer.Load(),
 		isDockerDown: queries.dockerRefused.Load(),
 	}
 	if isNotFound(err) && queries.unanswered.Load() > 0 {
@@ -61,7 +60,7 @@ type queryCounter struct {
 	dial       func(ctx context.Context, network, address string) (net.Conn, error)
 	unanswered atomic.Int32
 
-	dockerAnswered atomic.Bool // true if Docker's name server returned a record
+	foundContainer atomic.Bool // true if Docker's name server returned a record for a name without dots
 	dockerRefused  atomic.Bool // true if the latest query to it found the port closed
 }
 
@@ -113,8 +112,8 @@ func (c *queryConn) Read(b []byte) (int, error) {
 
 	if n >= headerSize && !c.hasHeader {
 		c.hasHeader = true
-		if c.isToDocker && binary.BigEndian.Uint16(b[answerCountAt:]) > 0 {
-			c.counter.dockerAnswered.Store(true)
+		if c.isToDocker && resolvesSingleLabel(b[:n]) {
+			c.counter.foundContainer.Store(true)
 		}
 
 		isReferral := b[2]&flagAuthoritative == 0 && b[3]&flagRecursion == 0
@@ -123,4 +122,15 @@ func (c *queryConn) Read(b []byte) (int, error) {
 		}
 	}
 	return n, err
+}
+
+// resolvesSingleLabel reports whether a DNS response has records for a name without dots. It reads the name from the
+// response's question, because the resolver may have added a search domain, and Docker only forwards such a name.
+func resolvesSingleLabel(response []byte) bool {
+	name := response[headerSize:] // each label follows its length, and a length of 0 ends the name
+	if len(name) == 0 || binary.BigEndian.Uint16(response[answerCountAt:]) == 0 {
+		return false
+	}
+	secondLabelAt := 1 + int(name[0])
+	return secondLabelAt < len(name) && name[secondLabelAt] == 0
 }
