@@ -1,6 +1,7 @@
 package testkit
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"os/exec"
@@ -12,7 +13,7 @@ import (
 )
 
 // InMountNamespace reruns the calling test in a child process with a private mount namespace. It returns true in the
-// child and false in the parent. It skips the test if the user lacks permission to mount.
+// child and false in the parent. It skips the test if the user may not create one.
 func InMountNamespace(t *testing.T) bool {
 	t.Helper()
 	return inNamespaces(t, "--mount")
@@ -44,17 +45,24 @@ func inNamespaces(t *testing.T, flags ...string) bool {
 	if os.Getenv(marker) != "" {
 		return true
 	}
+	if _, err := exec.LookPath("unshare"); err != nil {
+		Lacks(t, "unshare, from util-linux")
+	}
+	if os.Geteuid() != 0 {
+		flags = append(flags, "--map-root-user")
+	}
 	unshare := func(command ...string) *exec.Cmd {
 		return exec.CommandContext(t.Context(), "unshare", slices.Concat(flags, command)...) //nolint:gosec // this test
 	}
-	if err := unshare("true").Run(); err != nil {
-		t.Skip("creating a namespace needs root:", err)
+	if out, err := unshare("true").CombinedOutput(); err != nil {
+		t.Skipf("this system doesn't let the user create namespaces: %v: %s", err, out)
 	}
 
-	again := unshare(os.Args[0], "-test.run=^"+t.Name()+"$")
+	again := unshare(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
 	again.Env = append(os.Environ(), marker+"=1")
-	if out, err := again.CombinedOutput(); err != nil {
-		t.Errorf("%v\n%s", err, out)
+	out, err := again.CombinedOutput()
+	if err != nil || !bytes.Contains(out, []byte("--- PASS: "+t.Name()+" ")) { // a skipped test also exits with 0
+		t.Errorf("the test didn't pass in its namespace (error: %v):\n%s", err, out)
 	}
 	return false
 }
