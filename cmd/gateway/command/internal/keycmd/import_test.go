@@ -142,3 +142,14 @@ func TestAdoptedKey_IsRecognizedByRevokeInspectAndExplain(t *testing.T) {
 		t.Errorf("gateway key inspect with the key as an argument: want an error without the key, got\n%s", got)
 	}
 }
+
+func TestKeyImport_SaysHowToGiveAProjectAPlan(t *testing.T) {
+	policy := clitest.WritePolicy(t, "plans: {free: {requests_per_day: 5}}")
+	_, s := clitest.StartRegistry(t, app, map[string]string{"GATEWAY_POLICY_FILE": policy})
+	file := s.WithKeyFile("project,key", "acme,$1")
+	id := uuid.NewSHA1(uuid.NameSpaceURL, []byte("acme")).String()
+	file.Fails("key import -", "line 2", "no daily or monthly quota", "plan column", "gateway project add NAME plan= --id "+id)
+
+	s.Succeeds("project add acme plan= --id " + id)
+	file.Succeeds("key import -", "complete")
+}
