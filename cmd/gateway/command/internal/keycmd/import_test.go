@@ -148,8 +148,10 @@ func TestKeyImport_SaysHowToGiveAProjectAPlan(t *testing.T) {
 	_, s := clitest.StartRegistry(t, app, map[string]string{"GATEWAY_POLICY_FILE": policy})
 	file := s.WithKeyFile("project,key", "acme,$1")
 	id := uuid.NewSHA1(uuid.NameSpaceURL, []byte("acme")).String()
-	file.Fails("key import -", "line 2", "no daily or monthly quota", "plan column", "gateway project add NAME plan= --id "+id)
+	file.Fails("key import -", "line 2", "no daily or monthly quota", "plan column", "gateway project add NAME --no-plan --id "+id)
 
-	s.Succeeds("project add acme plan= --id " + id)
+	s.Fails("project add acme plan= --id "+id, "no daily or monthly quota", "--no-plan") // as with plan=$UNSET
+	s.Fails("project add acme plan=free --no-plan", "either")
+	s.Succeeds("project add acme --no-plan --id " + id)
 	file.Succeeds("key import -", "complete")
 }

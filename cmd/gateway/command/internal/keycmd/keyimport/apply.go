@@ -108,7 +108,7 @@ func (p *Plan) create(ctx context.Context, s step) (warnings []string, err error
 	project, err := p.client.Add(ctx, s.projectID, fields)
 	if s.plan == "" && manager.HasStatus(err, http.StatusBadRequest) && strings.Contains(err.Error(), "plan") {
 		err = fmt.Errorf("the project would have no daily or monthly quota; name its plan in the file's plan column, "+
-			"or register it without one first: gateway project add NAME plan= --id %s", s.projectID)
+			"or register it without one first: gateway project add NAME --no-plan --id %s", s.projectID)
 	}
 	return project.Warnings, err
 }
