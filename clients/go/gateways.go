@@ -23,7 +23,7 @@ const (
 	// period.
 	failoverTimeout = 3 * time.Second
 
-	// logTimeout limits how long logging a change of gateway can delay the caller, which may be a renewal.
+	// logTimeout limits how long logging a failover can delay the caller, which may be a renewal.
 	logTimeout = 100 * time.Millisecond
 )
 
@@ -31,21 +31,21 @@ const (
 type gateways struct {
 	urls    []string
 	current atomic.Int64  // index of the URL that requests try first
-	isSlow  []atomic.Bool // by index; a slow gateway always gets the usual timeout
+	isSlow  []atomic.Bool // indexed like urls; a slow gateway always gets the usual timeout
 }
 
-// noteSpeed records how long a gateway took to serve a request. A response during the request's wait says nothing
-// about the gateway's speed, unless it was quick.
+// noteSpeed records whether a gateway is slow, given how long it took to serve a request. A gateway counts as slow only
+// if it needed more than failoverTimeout, because the longer timeout delays a failover if the gateway then freezes.
 func (g *gateways) noteSpeed(index int, took, wait time.Duration) {
 	switch {
 	case took < shortTimeout:
 		g.isSlow[index].Store(false)
-	case took >= wait+shortTimeout:
+	case took >= wait+failoverTimeout:
 		g.isSlow[index].Store(true)
 	}
 }
 
-// failure is an attempt to which no gateway gave a usable response.
+// failure is an attempt that got no usable response from its gateway.
 type failure struct {
 	index int // position of the gateway in the list
 	host  string
@@ -53,7 +53,7 @@ type failure struct {
 }
 
 // sendToAny sends a request to the current gateway, and then to each of the others until one of them serves it. If none
-// does, it returns to those that it gave up on early, since they may only be slow.
+// does, it retries the ones that it gave up on early, since they may only be slow.
 func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 	urls := c.gateways.urls
 	first := int(c.gateways.current.Load())
@@ -92,7 +92,7 @@ func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 			return withDoubt(err, failures)
 		}
 
-		err = withDoubt(err, failures) // this may replace a failure that was in doubt
+		err = withDoubt(err, failures) // keep the doubt from an earlier failure that this one replaces
 		failures = slices.DeleteFunc(failures, func(f failure) bool { return f.index == index })
 		failures = append(failures, failure{index, hostOf(one.url), err})
 		if ctx.Err() != nil || (r.mayMoveOn != nil && !r.mayMoveOn()) {
@@ -174,7 +174,7 @@ type unavailableError struct{ failures []failure }
 
 func (e unavailableError) Error() string { return "no gateway is available: " + describe(e.failures) }
 
-// Unwrap returns the failure that is most likely to pass, so that callers give up only if every gateway calls for that.
+// Unwrap returns the failure that is most likely to be temporary, so that callers give up only if every failure is final.
 func (e unavailableError) Unwrap() error {
 	return slices.MinFunc(e.failures, func(a, b failure) int { return a.severity() - b.severity() }).err
 }

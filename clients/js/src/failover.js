@@ -8,7 +8,7 @@ import { hadNoEffect, isPermanent, isUnknownHost, markInDoubt, Timeout } from '.
 
 /**
  * @typedef {object} Timing
- * @property {() => Partial<BaseRequest>} [refresh] returns the fields that depend on the time, before each further gateway
+ * @property {() => Partial<BaseRequest>} [refresh] recomputes the time-dependent fields before each attempt after the first
  */
 
 /** @typedef {BaseRequest & Timing} Request */
@@ -22,7 +22,7 @@ export const changeAfter = 3000
 // changeReleaseAfter is shorter, so that the next gateway is tried within releaseLinger of a cancellation.
 const changeReleaseAfter = 2000
 
-/** Sends each request to the first of several gateways that answers, starting with the one that answered last. */
+/** Sends each request to the first of several gateways that responds, starting with the one that responded last. */
 export class Failover {
   #endpoints
   #current
@@ -42,7 +42,7 @@ export class Failover {
   }
 
   /**
-   * Tries each gateway, and then returns to those that it gave up on early, since they may only be slow. Pauses and
+   * Tries each gateway, then retries the ones that it gave up on early, since they may only be slow. Pauses and
    * other retries are left to the caller.
    * @param {Request} request
    * @param {AbortSignal} [signal]
@@ -72,7 +72,7 @@ export class Failover {
           noteAnswer()
           throw withDoubt(failure, failures)
         }
-        failures.set(endpoint, withDoubt(failure, failures)) // this may replace a failure that was in doubt
+        failures.set(endpoint, withDoubt(failure, failures)) // keep the doubt from an earlier failure that this one replaces
         if (isHurried && failure instanceof Timeout && attempt.timeout > limitOf(attempt)) order.push(endpoint)
       }
     }
@@ -80,18 +80,19 @@ export class Failover {
   }
 
   /**
-   * Records whether a gateway is slow. An answer during the request's wait says nothing about that, unless it was quick.
+   * Records whether a gateway is slow. It counts as slow only if it needed more than changeAfter, because the longer
+   * timeout delays a failover if the gateway then freezes.
    * @param {Endpoint} endpoint
    * @param {number} took
    * @param {number} wait
    */
   #noteSpeed(endpoint, took, wait) {
     if (took < changeReleaseAfter) this.#slow.delete(endpoint)
-    else if (took >= wait + changeReleaseAfter) this.#slow.add(endpoint)
+    else if (took >= wait + changeAfter) this.#slow.add(endpoint)
   }
 
   /**
-   * Makes the gateway that answered the current one, unless another request has changed that in the meantime.
+   * Switches to the gateway that responded, unless another request has already switched.
    * @param {Endpoint} endpoint
    * @param {Failures} failures
    */
@@ -104,8 +105,8 @@ export class Failover {
   }
 
   /**
-   * Returns the most hopeful failure, with a message that describes them all. Callers therefore give up only if every
-   * gateway failed in a permanent way.
+   * Returns the failure that is most likely to be temporary, with a message that describes them all. Callers therefore
+   * give up only if every failure is permanent.
    * @param {Failures} failures
    */
   #summarize(failures) {

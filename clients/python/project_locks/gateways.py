@@ -48,9 +48,9 @@ class Gateways:
         self.logged: set[tuple[str, int, bool]] = set()  # kinds of failure logged since the last success
 
     def send(self, build: Callable[[], Request], may_continue: Callable[[], bool] = lambda: True) -> Response:
-        """Tries each gateway until one answers or may_continue returns False.
+        """Tries each gateway until one responds or may_continue returns False.
 
-        If none answers, it returns to those that it gave up on early, since they may only be slow.
+        If none responds, it retries the ones that it gave up on early, since they may only be slow.
         It builds the request again for each gateway, because timeouts and some headers depend on the time.
         """
         if not self.are_several():
@@ -73,7 +73,7 @@ class Gateways:
                 self.note_change(first, index, response, failures)
                 return replace(response, in_doubt=may_have_had_effect(failures))
 
-            failures[index] = replace(response, in_doubt=may_have_had_effect(failures))  # may replace one that was in doubt
+            failures[index] = replace(response, in_doubt=may_have_had_effect(failures))  # keep the doubt from an earlier failure
             if is_hurried and was_cut_short(request, response):
                 order.append(index)
 
@@ -93,14 +93,18 @@ class Gateways:
         return response
 
     def note_speed(self, index: int, took: float, wait: float) -> None:
-        """Records whether a gateway is slow. An answer during the request's wait says nothing about that, unless it was quick."""
+        """Records whether a gateway is slow.
+
+        It counts as slow only if it needed more than CHANGE_AFTER, because the longer timeout delays a failover if the
+        gateway then freezes.
+        """
         if took < CHANGE_RELEASE_AFTER:
             self.current.slow.discard(index)
-        elif took >= wait + CHANGE_RELEASE_AFTER:
+        elif took >= wait + CHANGE_AFTER:
             self.current.slow.add(index)
 
     def note_change(self, first: int, index: int, answer: Response, failures: dict[int, Response]) -> None:
-        """Makes the gateway that answered the current one, unless another request has changed that in the meantime."""
+        """Switches to the gateway that responded, unless another request has already switched."""
         if index == first or self.current.index != first:
             return
 
