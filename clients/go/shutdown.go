@@ -29,7 +29,7 @@ var ErrClosed = errors.New("the lock client is shutting down")
 // If ctx is done first, Shutdown cancels the remaining work, gives it a second to return, and returns an error. It never
 // releases the lock of work that is still running. If the process then exits, that lock expires after its TTL.
 //
-// Shutdown is permanent, and applies to every copy of the client.
+// Shutdown is permanent and applies to every copy of the client.
 func (c *Client) Shutdown(ctx context.Context) error {
 	idle := c.calls.drain()
 	select {
@@ -74,7 +74,7 @@ type calls struct {
 type call struct {
 	calls    *calls
 	key      string
-	isNested bool // true if the caller holds another lock, and may need this one to finish
+	isNested bool // true if the caller holds another lock and may need this one to finish
 
 	// These fields are guarded by calls.mu.
 	cancel    context.CancelCauseFunc // cancels the wait, and later the work
@@ -97,7 +97,7 @@ func (c *calls) begin(ctx context.Context, key string, cancel context.CancelCaus
 	return next
 }
 
-// hold records that the call has its lock, and that cancel interrupts its work.
+// hold records that the call holds its lock and that cancel interrupts its work.
 func (c *call) hold(cancel context.CancelCauseFunc) {
 	c.calls.mu.Lock()
 	defer c.calls.mu.Unlock()
@@ -109,7 +109,7 @@ func (c *call) hold(cancel context.CancelCauseFunc) {
 	}
 }
 
-// end stops tracking the call. Only the first use has an effect.
+// end stops tracking the call. Calling it again has no effect.
 func (c *call) end() {
 	all := c.calls
 	all.mu.Lock()

@@ -10,7 +10,7 @@ import (
 )
 
 // scheduleReport starts the report at each multiple of the interval, which for 24 hours is midnight UTC. Every copy of
-// the app does so, and only one runs it.
+// the app tries, but only one runs it.
 func scheduleReport(stopping context.Context, client *locks.Client, interval time.Duration) {
 	for {
 		next := time.Now().Truncate(interval).Add(interval)
@@ -24,7 +24,7 @@ func scheduleReport(stopping context.Context, client *locks.Client, interval tim
 }
 
 func runReport(client *locks.Client, interval time.Duration, log *slog.Logger) {
-	// Don't pass the signal's context. A run that finishes during a stop would count as interrupted and be repeated.
+	// Don't pass the signal's context. A run that finishes during shutdown would count as interrupted and be repeated.
 	run, err := client.Every(context.Background(), "report", interval, func(ctx context.Context, _ *locks.Lease) error {
 		log.Info("report started")
 		return pretendToWork(ctx, 2*time.Second)

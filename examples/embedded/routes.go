@@ -17,7 +17,7 @@ import (
 // shop holds what the handlers need.
 type shop struct {
 	secret   []byte
-	password string // of the only user, ada
+	password string // password for ada, the only user
 	carts    *locks.Client
 }
 

@@ -1,5 +1,5 @@
 // Package urllist parses a gateway's URL, or a comma-separated list of them as in LOCKS_URL. Use it if you send
-// requests of your own to the gateways that a client lists.
+// your own requests to the same gateways as a client.
 package urllist
 
 import (
@@ -21,7 +21,7 @@ var defaultPorts = map[string]string{"http": ":80", "https": ":443"}
 
 // Parse returns the distinct URLs in text, without trailing slashes. There is at least one.
 //
-// It refuses mistakes that would otherwise look like an outage, or stay hidden until a gateway fails. Errors never
+// It refuses mistakes that would otherwise look like an outage or stay hidden until a gateway fails. Errors never
 // quote the text, which would be the secret key if the caller swapped two settings.
 func Parse(text string) ([]string, error) {
 	entries := split(text)
@@ -79,7 +79,7 @@ func parseEntry(entry string) (u *url.URL, ok bool) {
 }
 
 // looksMistyped reports whether a URL lacks its hostname, as with an unset variable, or is followed by other text, such
-// as a key. A single URL is tried at once, but in a list the mistake would stay hidden until another gateway fails.
+// as a key. A single URL is used immediately, but in a list the mistake would stay hidden until another gateway fails.
 func looksMistyped(u *url.URL, entry string) bool {
 	return u.Hostname() == "" || strings.ContainsFunc(entry, unicode.IsSpace)
 }

@@ -78,7 +78,7 @@ export function isRefusal(error) {
 }
 
 /**
- * Reports whether the error came from a working gateway, so that another one would say the same.
+ * Reports whether the error came from a working gateway, in which case the other gateways would return it too.
  * @param {unknown} error
  */
 export function isAnswer(error) {

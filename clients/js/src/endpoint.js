@@ -37,7 +37,7 @@ export class Endpoint {
 
   /**
    * @param {string} url
-   * @param {{ key: () => string, fetch: Function, count: number }} client count is its number of URLs
+   * @param {{ key: () => string, fetch: Function, count: number }} client `count` is the number of URLs in the client's list
    */
   constructor(url, { key, fetch, count }) {
     this.url = url

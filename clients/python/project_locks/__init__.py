@@ -1,4 +1,4 @@
-"""A client for the locks of a Project Locks Gateway.
+"""A client for the Project Locks Gateway's lock API.
 
     with hold("import") as lease:           # one process at a time
         ...

@@ -53,7 +53,7 @@ class Acquisition:
 
         # The first request normally doesn't wait, so a wrong URL or a nested call is detected immediately. Jobs skip
         # that extra request because many of them start at the same time and share one quota. With several gateways they
-        # don't skip it: while it waited at a frozen one, the last run's mark could expire.
+        # still send it, because the last run's mark could expire during a wait at a frozen gateway.
         self.is_waiting = turn is not None and not lease.gateways.are_several() and not self.enclosing_tokens()
 
     def left(self) -> float:

@@ -70,8 +70,8 @@ class Turn:
             with acquisition.held() as granted:
                 other = self.covering_run(granted)
                 if not other and acquisition.is_too_late(self.period):
-                    raise RuntimeError(f"{self.lease.key}: gave up this turn: changing gateways took so long that "
-                                       "another worker's run may have been forgotten")
+                    raise RuntimeError(f"{self.lease.key}: not running the job: failover took too long to tell "
+                                       "whether another worker has already run it")
                 if not other:
                     return self.run(granted, work)
         except NotAcquired as error:

@@ -1,4 +1,4 @@
-"""Reads a response, and classifies failures."""
+"""Reads a response and classifies failures."""
 
 from __future__ import annotations
 
@@ -105,7 +105,7 @@ class Response:
         return self.body.get("code") == code
 
     def is_answer(self) -> bool:
-        """Reports whether a working gateway responded, so that another one would say the same."""
+        """Reports whether a working gateway responded, in which case the other gateways would respond the same way."""
         return self.from_gateway and self.status < 500
 
     def is_outage(self) -> bool:
