@@ -5,7 +5,7 @@ const TooManyUploads = "too_many_uploads"
 
 // TooLargeToBuffer is the message and audit reason for a body that wouldn't fit in TMPDIR even if it were the only one.
 const TooLargeToBuffer = "The request body is too large for the gateway's free disk space, so the request was not forwarded. " +
-	"Send less, or ask its operator for more space in TMPDIR."
+	"Send a smaller body, or ask the gateway's operator for more space in TMPDIR."
 
 // The messages and audit reasons for a buffered upload that is refused with TooManyUploads. An HTTP/2 upload that is
 // refused for lack of memory has no audit reason.

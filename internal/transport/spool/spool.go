@@ -150,7 +150,7 @@ func (s *Spool) Warnings() (warnings []string) {
 	}
 	if s.lastTooLarge.IsWithin(recently) {
 		warnings = append(warnings, fmt.Sprintf(prefix+"the free space in TMPDIR (%s) allows only about %s for one body; "+
-			"give it three times the size of your uploads, or set max_body to refuse them sooner", s.dir, humanize.BinarySize(s.largestBody())))
+			"keep three times the size of your uploads free there, or set max_body to refuse them sooner", s.dir, humanize.BinarySize(s.largestBody())))
 	}
 	return warnings
 }

@@ -17,9 +17,9 @@ const (
 	// slowAfter exceeds maxMissGap plus RESPONDING in replicas.lua, so a stray miss followed by a partition isn't enough.
 	slowAfter = 6 * time.Second
 
-	// minTellingWait is the shortest wait whose failure shows a lag. A shorter one can fail forever because of distance
-	// alone, and the remedy for that is a longer timeout.
-	minTellingWait = 500 * time.Millisecond
+	// minConclusiveWait is the shortest wait whose failure indicates lag. Network latency alone can make a shorter one
+	// fail every time, and the remedy for that is a longer timeout.
+	minConclusiveWait = 500 * time.Millisecond
 )
 
 // missStreak tracks consecutive waits that no replica confirmed, although the replicas were responding.
@@ -42,7 +42,8 @@ func (m *missStreak) add(began, ended time.Time) {
 func (m *missStreak) reset() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.first, m.last = time.Time{}, time.Time{}
+	m.first = time.Time{}
+	m.last = time.Time{}
 }
 
 // isLong reports whether the streak shows that the replicas are too slow, rather than cut off.
@@ -55,7 +56,7 @@ func (m *missStreak) isLong() bool {
 // noteWait extends or ends the streak after a pipeline that ended at now, and decides whether that one is excused.
 func (r *replication) noteWait(c *confirmation, now time.Time) {
 	isMiss := c.wait != nil && c.wait.Err() == nil && c.wait.Val() == 0
-	if !isMiss || c.waitLimit < minTellingWait || r.state() != confirming {
+	if !isMiss || c.waitLimit < minConclusiveWait || r.state() != confirming {
 		r.misses.reset()
 		return
 	}

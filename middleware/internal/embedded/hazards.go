@@ -39,7 +39,7 @@ func (h *hazard) report(log *slog.Logger) *request.Problem {
 func (h *hazard) asError() error { return errors.New("gateway: " + h.text) }
 
 const unsafeCookiesText = "Fiber's encryptcookie middleware sends JSON cookies in plain text and panics on a repeated cookie " +
-	"with the fasthttp that the gateway requires; remove it, and call its EncryptCookie and DecryptCookie in your handlers"
+	"with the fasthttp version that the gateway requires; remove it, and call its EncryptCookie and DecryptCookie in your handlers"
 
 // responseStore is Fiber's cache or idempotency middleware. It replays responses without calling later handlers.
 type responseStore struct {
