@@ -20,7 +20,7 @@ func (g *Gateway) checkInUse(hasKeeper bool) {
 	}
 }
 
-// hasReached reports whether a part has worked since the start, which shows that its URL is valid.
+// hasReached reports whether a part has worked since startup, which shows that its URL is valid.
 func (g *Gateway) hasReached(part inuse.Part) bool {
 	if part == inuse.Registry {
 		return g.registry.Ready() == nil

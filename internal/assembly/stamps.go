@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// The key for stamps is stored beside usage, so a stamp is valid only among gateways and apps that write the same bills.
+// The key for stamps is stored alongside usage, so a stamp is valid only among gateways and apps that share their usage.
 // The list's prefix makes even a full store accept the row.
 const stampKeyList = "usage_stamps"
 
@@ -29,8 +29,8 @@ type storedStampKey struct {
 	Key string `json:"key"`
 }
 
-// openStamps returns a signer that follows the stored key, or nil if usage isn't shared. It makes one attempt to read
-// the key before it returns, because requests are counted twice until then.
+// openStamps returns a signer that stays in sync with the stored key, or nil if usage isn't shared. It makes one attempt
+// to read the key before returning, because requests are counted twice until the key is known.
 func (g *Gateway) openStamps() *stamp.Signer {
 	if !g.records.Shared {
 		return nil

@@ -65,7 +65,7 @@ type Route struct {
 	APIIgnoresMethodField bool // true if the API never lets a _method field in the body override the HTTP method
 
 	// LimitsEveryIP is true if IPRequestsPerMinute counts callers with a credential too. The policy never sets it; routing
-	// does, for a request that the API might take for one of a route with "auth: off".
+	// does, if the API might treat the request as belonging to a route with "auth: off".
 	LimitsEveryIP bool
 
 	IPRequestsPerMinute Inherited[int64] // per-IP limit on unauthenticated and anon-key requests, at each gateway

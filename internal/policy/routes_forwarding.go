@@ -53,7 +53,7 @@ func inheritField[T any](route, above *Route, field string, own *T, inherited T)
 }
 
 // inheritUpstream sends a route's requests where its parent's go. A route with its own upstream inherits nothing,
-// because that API may have other paths and mustn't get the secret unasked.
+// because that API may have other paths and must get the secret only if the route says so.
 func inheritUpstream(route, above *Route) {
 	if route.Sets("upstream") {
 		return
@@ -71,8 +71,8 @@ func (p *parser) inheritKeys(route, above *Route) {
 		inheritField(route, above, "key_scheme", &route.KeyScheme, above.KeyScheme)
 	}
 
-	// key_only leaves Authorization unchecked, which a route that chooses its own callers has to ask for. It also
-	// yields to a route's own fields that leave it no meaning.
+	// key_only leaves Authorization unchecked, so a route with its own auth must set it explicitly. It also isn't
+	// inherited if the route needs Authorization, because it has a key_scheme or nowhere else to read a key from.
 	hasOwnAuth := route.Auth != "" && !route.isPattern()
 	needsAuthorization := route.KeyScheme != "" || (route.KeyHeader == "" && route.KeyQuery == "")
 	if !hasOwnAuth && !needsAuthorization {

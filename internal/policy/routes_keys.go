@@ -37,7 +37,7 @@ func (p *parser) keyScheme(n *yaml.Node) string {
 	case p.errs.count > before:
 	case lower == KeySchemeNone:
 		return KeySchemeNone
-	case lower == "bearer": // it's always accepted, so this only ends an inherited scheme
+	case lower == "bearer": // it's always accepted, so this only overrides an inherited scheme
 		return ""
 	case slices.Contains(handshakeSchemes, lower):
 		p.errorf(n.Line, "%s doesn't send a key, so the gateway can't check it; remove this field, and let the API check it", scheme)

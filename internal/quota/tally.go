@@ -17,7 +17,7 @@ import (
 
 var burstID = counterID(&burst, "", false)
 
-// counterID identifies a limit's counter within a project, whatever number a policy allows.
+// counterID identifies a limit's counter within a project, regardless of the limit's value.
 func counterID(kind *limitdef.Limit, scope string, isGroup bool) uint32 {
 	b := append(make([]byte, 0, 16), byte(kind.Owner), byte(kind.Unit), byte(kind.Kind))
 	b = binary.AppendVarint(b, int64(kind.Period))
@@ -55,8 +55,8 @@ func (k *check) writeTally(all limits) {
 	}
 }
 
-// skipCounted removes the limits and the usage that k.Counted covers. An app that allows less than the gateway on the
-// same counter can't count again, so it judges the request by the gateway's count.
+// skipCounted removes the limits and the usage that k.Counted covers. The app must not add to a shared counter
+// again, so if its limit is lower than the gateway's, it checks that limit against the gateway's count.
 func (k *check) skipCounted(all limits) (remaining limits, err error) {
 	k.account.isBilledElsewhere = k.Counted.IsBilled
 	k.account.isPricedElsewhere = k.Counted.IsPriced

@@ -50,7 +50,7 @@ func (c *Console) abandonedRun(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, http.StatusOK, "lock", data)
 }
 
-// showExpiry ends the run's lease at the run's end. The events up to that time can't show that the lease expired.
+// showExpiry marks the run's lease as expired when the run ended, which the events up to that time can't show.
 func (r Run) showExpiry(leases []*ownership.Period) {
 	for _, lease := range leases {
 		if lease.Ending == ownership.Unseen && lease.Start.Equal(r.StartedAt) {

@@ -22,8 +22,8 @@ type overviewData struct {
 	Critical string // title of the first critical notice; may be empty
 	Failures report.FailureSummary
 
-	// IsAPIFailing is true if a notice or the failure summary says that requests fail. The tiles then show the recent
-	// failures instead of those in the usage, which omits requests that didn't reach the API.
+	// IsAPIFailing is true if a notice or the failure summary says that requests are failing. The tiles then show the
+	// recent failures instead of the usage counters, which omit requests that didn't reach the API.
 	IsAPIFailing bool
 
 	Above, Below []health.Notice // the notices shown above and below the failure summary

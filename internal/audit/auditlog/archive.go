@@ -74,7 +74,7 @@ func unreadable(err error) error { return fmt.Errorf("the audit history can't be
 // Err returns an error while the history can't be written.
 func (a *Archive) Err() error { return a.state().err }
 
-// WasWritten reports whether a write to the history has succeeded. The first, empty write is made at the start.
+// WasWritten reports whether a write to the history has succeeded. An empty write is made at startup.
 func (a *Archive) WasWritten() bool { return a.state().wasWritten }
 
 // Waiting returns the number of events that aren't in the history yet.

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// failuresPerMinute is how many of a project's errors and refusals outlast the successful requests, per gateway.
+	// failuresPerMinute is how many of a project's errors and refusals are kept longer than successes, per minute and gateway.
 	failuresPerMinute = 300
 	// maxCountedProjects bounds a FailureCounter. A project that floods the history is among the first in each minute.
 	maxCountedProjects = 10_000

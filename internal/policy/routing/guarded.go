@@ -123,8 +123,8 @@ func shared[T auth.Kind | string](a, b []T) []T {
 	return slices.DeleteFunc(slices.Clone(a), func(value T) bool { return !slices.Contains(b, value) })
 }
 
-// keepIPLimits applies the lower of the two routes' per-IP limits. A request can be added to only one counter, so it's
-// bare's if bare has a limit. It counts everyone whom bare counts, even if r now checks credentials.
+// keepIPLimits applies the lower of the two routes' per-IP limits. A request can be added to only one counter, so r uses
+// bare's if bare has a limit. The limit covers every caller that bare's does, even if r now checks credentials.
 func (r *Route) keepIPLimits(literal, bare *Route) {
 	r.LimitsEveryIP = bare.limitsEveryIP()
 

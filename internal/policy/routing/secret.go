@@ -6,7 +6,7 @@ import (
 )
 
 // unclearSecret finds a route whose own send_secret would give the secret to an inherited upstream that doesn't get it
-// otherwise. Its author may mean GATEWAY_UPSTREAM instead, and a secret that was sent can't be taken back.
+// otherwise. The operator may have meant GATEWAY_UPSTREAM instead, and a secret that was sent can't be taken back.
 func (t *Table) unclearSecret(r *Route) mistake {
 	inheritsUpstream := r.Upstream != nil && !r.Sets("upstream")
 	if !r.SendSecret || !r.Sets("send_secret") || !inheritsUpstream || t.defaultUpstream.Host == "" {

@@ -20,7 +20,7 @@ import (
 const (
 	signatureSize = 16
 
-	// maxAge allows for clock skew, and for a slow upload, which an app may receive whole before it sees the stamp.
+	// maxAge allows for clock skew, and for a slow upload, which an app may receive in full before it sees the stamp.
 	maxAge = time.Hour
 
 	// An app remembers the stamps that it has accepted as a bitmap of each sender's sequence numbers, in at most

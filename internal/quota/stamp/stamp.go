@@ -1,8 +1,8 @@
 // Package stamp lets an app count a request only once if it came through a gateway that shares the app's usage.
 //
 // The gateway stamps each request that it has counted with a signed [Tally]. The app then skips what the tally lists.
-// Without a valid stamp, the app counts the request as usual, so a stamp can only ever save one request's count. It
-// grants no access.
+// Without a valid stamp, the app counts the request as usual, and a stamp exempts at most one request from counting.
+// It grants no access.
 //
 // A stamp is the base64url form of these fields. Numbers without a size are varints.
 //
@@ -22,7 +22,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// Tally is what a gateway has counted for a request, or will once it has the response.
+// Tally is what a gateway has counted for a request, or will count once it has the response.
 type Tally struct {
 	Project  uuid.UUID // uuid.Nil for an anonymous request
 	IsBilled bool      // true if the request is recorded as usage

@@ -28,7 +28,7 @@ type Config struct {
 	Revocations *Revocations
 	Timeout     time.Duration   // time limit for one attempt
 	IsDown      func() bool     // reports whether the store is known to be failing, without contacting it
-	WasReached  func(Part) bool // reports whether a used part has worked since the start, without contacting it
+	WasReached  func(Part) bool // reports whether a used part has worked since startup, without contacting it
 	Logger      *slog.Logger
 }
 
@@ -37,7 +37,7 @@ type Config struct {
 type Checker struct {
 	config Config
 
-	syncing   sync.Mutex // keeps an older reading of the record from replacing a newer one
+	syncing   sync.Mutex // keeps an older copy of the record from replacing a newer one
 	isServing atomic.Bool
 	missing   atomic.Pointer[[]Part]   // nil until the store has answered
 	recorded  atomic.Pointer[[]string] // the record after the last attempt that could read it
@@ -147,7 +147,8 @@ func (c *Checker) unrecorded() []Part {
 	return slices.DeleteFunc(slices.Clone(c.config.Parts.Used), func(part Part) bool { return slices.Contains(recorded, part.Name) })
 }
 
-// due returns the unrecorded parts that this gateway has served with. A gateway that refuses requests isn't serving.
+// due returns the unrecorded parts that this gateway has reached. It returns none until the gateway is serving, or if it
+// refuses requests because a part is missing.
 func (c *Checker) due() []Part {
 	if !c.isServing.Load() || len(c.Missing()) > 0 {
 		return nil
@@ -155,7 +156,7 @@ func (c *Checker) due() []Part {
 	return slices.DeleteFunc(c.unrecorded(), func(part Part) bool { return !c.config.WasReached(part) })
 }
 
-// NoteServing reports that the gateway is listening or has received a request. It's cheap enough to call for each one.
+// NoteServing records that the gateway is listening or has received a request. It's cheap enough to call for each one.
 func (c *Checker) NoteServing() {
 	if c != nil && !c.isServing.Load() {
 		c.isServing.Store(true)

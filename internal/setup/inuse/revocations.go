@@ -22,10 +22,10 @@ type keySet = map[policy.RevokedKey]bool
 // without the policy file. It's safe for concurrent use. A [Checker] syncs it with the store; without one, it lasts
 // until the gateway stops.
 //
-// Gateways on one store can have different files, so adding wins over forgetting. A gateway adds the keys that its file
-// lists whenever the store lacks them. It forgets a key only once: when it loads a file in which the project has an
-// entry that no longer revokes the key. A gateway can't know what its file listed before it started, so at startup that
-// applies to every remembered key.
+// Gateways on one store can have different files, so adding a key takes precedence over forgetting it. A gateway adds the
+// keys that its file lists whenever the store lacks them. It forgets a key only once: when it loads a file in which the
+// project has an entry that no longer revokes the key. A gateway can't know what its file listed before it started, so at
+// startup that applies to every remembered key.
 type Revocations struct {
 	applied *policy.Remembered
 	log     *slog.Logger
@@ -101,7 +101,7 @@ func (r *Revocations) forget(key policy.RevokedKey) {
 	addIfRoom(r.forgotten, key)
 }
 
-// addIfRoom bounds the changes that wait for the store.
+// addIfRoom adds key unless the set is full, which bounds the changes that are waiting to be saved.
 func addIfRoom(keys keySet, key policy.RevokedKey) {
 	if len(keys) < MaxRevocations {
 		keys[key] = true

@@ -78,7 +78,7 @@ func (b *Body) ReadFrom(r io.Reader) (int64, error) {
 	}
 }
 
-// complete counts what the body holds against its upstream, which from now on decides how long it stays.
+// complete moves the body's resources to its upstream's account, because the upstream now determines how long they're held.
 func (b *Body) complete() {
 	b.account = b.owner
 	b.spool.pages.complete(b.owner, len(b.pages))

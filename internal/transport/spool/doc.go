@@ -15,5 +15,5 @@
 // anything.
 //
 // If there are several upstreams, one that hangs must not block the others. So an owner's complete bodies count only
-// against its share for their upstream, and an upstream gets no more once it has seven times as much as is free.
+// against its share for their upstream, and an upstream gets no more once it holds seven times the amount that is free.
 package spool

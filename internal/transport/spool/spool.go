@@ -40,7 +40,7 @@ type Owner struct {
 	IsAuthenticated bool
 	Project         uuid.UUID // zero for the platform's users
 
-	// Upstream is where the bodies go, or nil if there is only one place. Complete bodies count only against the share
+	// Upstream is where the bodies go, or nil if there is only one upstream. Complete bodies count only against the share
 	// for their own upstream, so one that hangs doesn't block uploads to the others. Arriving bodies count against
 	// every share, so that slow clients gain nothing by using several upstreams.
 	Upstream *shares.Group

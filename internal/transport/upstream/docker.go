@@ -12,13 +12,13 @@ import (
 // dockerDNS is the address of Docker's name server inside a container.
 const dockerDNS = "127.0.0.11:53"
 
-// containerLookupTimeout limits a lookup of a container's name. Docker answers for a running container itself. It
+// containerLookupTimeout limits a lookup of a container's name. Docker resolves a running container's name itself. It
 // forwards the name of a stopped one to other servers, which may never respond.
 const containerLookupTimeout = time.Second
 
 // confirmContainer returns an error if a new connection to i may have reached another container. Docker gives a stopped
-// container's address to the next one that starts. Asking before the dial isn't enough, because a retransmitted SYN can
-// reach the newcomer.
+// container's address to the next one that starts. A lookup before the dial isn't enough, because a retransmitted SYN
+// can reach the new container.
 func (p *Pool) confirmContainer(ctx context.Context, i *instance) error {
 	if !i.isContainer.Load() {
 		return nil

@@ -108,7 +108,8 @@ func groupIdentical(calls []*batcher.Call) (groups [][]*batcher.Call) {
 	return groups
 }
 
-// areIdentical ignores the floors, which raiseQuotas applies for the whole batch.
+// areIdentical reports whether two calls ask for the same amounts of the same quotas. It ignores the floors, which
+// raiseQuotas applies for the whole batch.
 func areIdentical(a, b *batcher.Call) bool {
 	isSame := func(a, b ratelimit.Total) bool {
 		return a.Name == b.Name && a.Start.Equal(b.Start) && a.Amount == b.Amount && a.Max == b.Max

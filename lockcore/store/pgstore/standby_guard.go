@@ -37,7 +37,7 @@ const disconnectedStandbyWarning = "PostgreSQL's asynchronous standby has discon
 const backupTools = `(pg_basebackup|pg_receivewal|barman_|pg_probackup).*|pghoard|pgmoneta|wal-g`
 
 // findStandbys selects the fields of a replication. An unprivileged user sees little more than the application name of
-// a replication connection, so backup tools are recognized by that. Pghoard's own WAL receiver and older versions of
+// a replication connection, so backup tools are recognized by name. Pghoard's own WAL receiver and older versions of
 // WAL-G send no name, whereas a standby falls back to its cluster_name or "walreceiver". Only logical replication
 // connects to a database.
 const findStandbys = `SELECT ` + standbyNames + ` <> '', pg_postmaster_start_time(), ARRAY(
@@ -53,7 +53,7 @@ type replication struct {
 
 func (r replication) isAsynchronous() bool { return !r.isSynchronous && len(r.standbys) > 0 }
 
-// connections tells an operator how to find the standbys.
+// connections names the standbys and where an operator can see them.
 func (r replication) connections() string {
 	return `"` + strings.Join(r.standbys, `", "`) + `" in pg_stat_replication`
 }

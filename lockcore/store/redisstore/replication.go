@@ -105,7 +105,7 @@ func (r *replication) watchedID() string {
 // replicas may still confirm in time.
 func (r *replication) isTooFarBehind() bool { return r.state() == lagging && r.missedWait.Load() }
 
-// excusesLag reports whether lock operations go on unconfirmed because the replicas are behind.
+// excusesLag reports whether lock operations proceed unconfirmed because the replicas are behind.
 func (r *replication) excusesLag() bool { return r.isTooFarBehind() || r.misses.isLong() }
 
 // shouldWait reports whether the next pipeline should wait for a replica. An idle gateway waits even if the replicas

@@ -2,8 +2,8 @@ package redisstore
 
 // Replicas can be too slow for every WAIT and still reach the checkpoints of replicas.lua, which are seconds apart. Their
 // state then stays confirming, and every holder would lose its lock. So a gateway also excuses a missing confirmation
-// once its own waits have kept failing for longer than a partition needs to show as silence. It goes on waiting, so the
-// first confirmation ends that.
+// once its own waits have kept failing for longer than it takes to detect a partition as silence. It still waits each
+// time, so the first confirmation ends the exception.
 
 import (
 	"sync"
@@ -53,7 +53,8 @@ func (m *missStreak) isLong() bool {
 	return m.last.Sub(m.first) >= slowAfter
 }
 
-// noteWait extends or ends the streak after a pipeline that ended at now, and decides whether that one is excused.
+// noteWait extends or ends the streak after a pipeline that ended at now, and decides whether to excuse its missing
+// confirmation.
 func (r *replication) noteWait(c *confirmation, now time.Time) {
 	isMiss := c.wait != nil && c.wait.Err() == nil && c.wait.Val() == 0
 	if !isMiss || c.waitLimit < minConclusiveWait || r.state() != confirming {

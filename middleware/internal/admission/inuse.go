@@ -14,7 +14,7 @@ import (
 // checkInUse refuses a request if the gateway lacks an audit history or registry that other gateways on its store use.
 // Renewals and releases pass, so that the mistake costs no holder its lock.
 func (a *Admission) checkInUse(r *request.Record) error {
-	a.InUse.NoteServing() // an app's gateway has no other way to tell
+	a.InUse.NoteServing() // an embedded gateway has no other way to know that it's serving
 
 	missing := a.InUse.Missing()
 	if len(missing) == 0 || r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() {

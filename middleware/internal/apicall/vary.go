@@ -20,7 +20,7 @@ import (
 // The headers depend on the route rather than on what was sent, because a cache goes by the Vary of the response that it
 // stored: without it, an anonymous response would be served to callers who are logged in.
 func VaryByCredential(r *request.Record, to *fasthttp.ResponseHeader, route *policy.Route) {
-	isIdentified := r.ProjectID != "" // with auth: off, by a fence or a guard
+	isIdentified := r.ProjectID != "" // a fence or a guard can identify the caller even with auth: off
 	if route.Auth == configs.ProxyAuthOff && !isIdentified {
 		return
 	}
@@ -70,7 +70,7 @@ func AddVary(to *fasthttp.ResponseHeader, name string) {
 }
 
 // deleteVary removes the Vary headers. Del shuffles the other headers, but the order of those with the same name
-// matters, so it adds these again. fasthttp stores cookies separately.
+// matters, so deleteVary adds repeated headers again. fasthttp stores cookies separately.
 func deleteVary(from *fasthttp.ResponseHeader) {
 	values := map[string][]string{}
 	for name, value := range from.All() {

@@ -52,7 +52,8 @@ func hasOwnErrorHandler(app *fiber.App) bool {
 	return reflect.ValueOf(app.Config().ErrorHandler).Pointer() != reflect.ValueOf(fiber.DefaultErrorHandler).Pointer()
 }
 
-// reportWithoutServer leaves the report to reportAfter, or makes it now if that isn't running or the request timed out.
+// reportWithoutServer leaves the report to reportAfter. It reports immediately if reportAfter isn't running or the
+// request timed out.
 func (g *guardedRequest) reportWithoutServer() {
 	if pending, ok := g.host.UserValue(pendingReportsKey{}).(*pendingReports); ok && !g.isTimedOut {
 		pending.requests = append(pending.requests, g)

@@ -127,7 +127,7 @@ type checkedBody struct {
 	failure atomic.Pointer[bodyFailure]
 }
 
-// bodyFailure is why a body can't be read to its end.
+// bodyFailure records why a body can't be read to its end.
 type bodyFailure struct {
 	forReader error
 	forClient error

@@ -30,7 +30,7 @@ func isChunkedStream(req *fasthttp.Request) bool {
 	return req.IsBodyStream() && req.Header.ContentLength() == -1
 }
 
-// refusalLeftBodyUnread reports whether the request was refused with an unread body that fasthttp can't be left to skip.
+// refusalLeftBodyUnread reports whether the request was refused with an unread body that fasthttp can't safely skip.
 func (g *guardedRequest) refusalLeftBodyUnread() bool {
 	return g.record.Code != "" && (isChunkedStream(&g.host.Request) || g.request.Response.ConnectionClose())
 }

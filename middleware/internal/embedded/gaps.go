@@ -159,7 +159,7 @@ func (g *prefixGuard) explainSkip(host *fiber.Ctx) error {
 	return errSkippedGuard
 }
 
-// warnAboutSetup logs the faults in an app that may not lead to a refusal. The caller must hold stackMu.
+// warnAboutSetup logs setup problems that might not cause a refusal. The caller must hold stackMu.
 func (e Handlers) warnAboutSetup(app *fiber.App, l *layout) {
 	if l.unsafeCookies != nil && !e.shared.hasGuard.Load() {
 		e.log().Warn(l.unsafeCookies.text)

@@ -149,7 +149,7 @@ type guardedRequest struct {
 	isUnbilled  bool      // true while the usage meter knows that the request's bill is pending
 	isTimedOut  bool      // true if fasthttp abandoned the request
 	isRunning   bool      // true while the handlers after the first checkpoint are running
-	isPanicking bool      // true if they haven't returned, which after run means that one panicked
+	isPanicking bool      // true until those handlers return, so it stays true if one panics
 	isAnswered  bool      // true if they returned without an error, so the response is theirs
 	isAborted   bool      // true if the gateway refused the body while they were reading it
 	called      time.Time // when the next handler was called; zero if the first checkpoint ended the request

@@ -16,8 +16,8 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
-// Some ways to set up an app leak data, and the gateway can't prevent the leak. So it refuses to work in such an app,
-// and the developer finds out with the first request.
+// Some app setups leak data in ways that the gateway can't prevent. It refuses to work in such an app, so that the
+// developer finds out on the first request.
 
 var errUnsafeApp = &request.Problem{
 	Status: fiber.StatusInternalServerError, Code: protocol.CodeInternal,

@@ -23,10 +23,10 @@ type layout struct {
 type hostRoute struct {
 	route   *fiber.Route
 	pattern pathPattern  // the paths for which Fiber runs the route
-	decoded pathPattern  // the same without escapes, as a file server reads a path
+	decoded pathPattern  // pattern with its escapes decoded, as a file server reads a path
 	earlier []*hostRoute // the routes that precede it
 
-	hasOnlyGuards bool // true if the route passes every request on that it admits
+	hasOnlyGuards bool // true if the route passes on every request that it admits
 
 	stores    []*responseStore // the middleware in this route or an earlier one that stores responses
 	openFiles *hazard          // nil unless a later file server is a way around a guard in this route
@@ -52,7 +52,7 @@ func newLayout(app *fiber.App) *layout {
 	return l
 }
 
-// pathPattern matches paths as Fiber matches them against a route, which it doesn't offer for middleware.
+// pathPattern matches paths the way Fiber's router does. Fiber has no API that does this for middleware.
 type pathPattern struct {
 	text  string // the path that the host registered
 	start string // how every matching path begins
@@ -130,7 +130,7 @@ func (w *appWatcher) layout() *layout {
 	return l
 }
 
-// appWatchers has an appWatcher for each app that a handler has been added to.
+// appWatchers holds an appWatcher for each app that a handler has been added to.
 type appWatchers struct {
 	apps        sync.Map
 	newOnChange func(*fiber.App) func(*layout)

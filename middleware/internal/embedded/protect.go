@@ -56,9 +56,12 @@ func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Rec
 
 // protector is the middleware that Protect adds.
 type protector struct {
-	check   *checkpoint
-	own     *endpoints
-	watcher *appWatcher // wraps the later handlers; also asked for each request, because app.Test and the net/http adaptor don't run OnListen hooks
+	check *checkpoint
+	own   *endpoints
+
+	// watcher wraps the later handlers. It's also called on each request, because app.Test and the net/http adaptor don't
+	// run OnListen hooks.
+	watcher *appWatcher
 }
 
 func (p *protector) handle(host *fiber.Ctx) error {

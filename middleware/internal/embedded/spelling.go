@@ -19,7 +19,7 @@ import (
 // wildcards are the characters that match the rest of a path in a Fiber route.
 const wildcards = "*+"
 
-// maxDecodings is how often a path can be decoded: by Fiber's UnescapePath, by a handler and by a file server.
+// maxDecodings is how many times a path can be decoded: by Fiber's UnescapePath, by a handler and by a file server.
 const maxDecodings = 3
 
 // clarity says where a path is safe to use.
@@ -27,7 +27,7 @@ type clarity int
 
 const (
 	clearAnywhere    clarity = iota
-	clearAsParameter         // it escapes a slash or other punctuation, which only ids have a reason to do
+	clearAsParameter         // it has an escaped slash or other punctuation, which only ids need
 	ambiguous
 )
 
@@ -150,8 +150,8 @@ func wildcardPart(p, pattern string) string {
 	return p
 }
 
-// checkReading returns a handler that calls next only if next can't read the path as one that skipped an earlier route,
-// because any of those may hold a guard. next is a handler of r.
+// checkReading returns a handler that calls next, unless next might interpret the path as belonging to an earlier route
+// that Fiber skipped. Any earlier route may hold a guard. next is a handler of r.
 func (p *checkpoint) checkReading(next fiber.Handler, r *hostRoute) fiber.Handler {
 	if !r.pattern.isWide() && r.pattern.isLiteral {
 		return next
@@ -205,8 +205,8 @@ func (r *hostRoute) indexSkipsEarlierRoute(p string) bool {
 	})
 }
 
-// skipsEarlierRoute reports whether a handler of r might read a path as one for which Fiber would have run an earlier
-// route that it didn't run. escapedRoutes are the earlier routes that were registered with escapes.
+// skipsEarlierRoute reports whether a handler of r might interpret a path as belonging to an earlier route that
+// Fiber didn't run for it. escapedRoutes are the earlier routes that were registered with escapes.
 func (r *hostRoute) skipsEarlierRoute(p string, escapedRoutes []*hostRoute) bool {
 	split := splitAtPrefix(p, r.route.Path)
 	reading := fileReading(split)

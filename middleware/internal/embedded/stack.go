@@ -117,7 +117,7 @@ func lastAtRoot(routes []*fiber.Route, kind handlerKind) (route, handler int) {
 	return -1, 0
 }
 
-// replacement is a handler that the gateway has put in the place of one of the host's.
+// replacement is a handler that the gateway has substituted for one of the host's.
 type replacement struct{ original, wrapped fiber.Handler }
 
 func replace(original, wrapped fiber.Handler) fiber.Handler {
@@ -153,7 +153,7 @@ type wrapper struct {
 	check *checkpoint                       // refuses the requests that would get around a guard
 	outer func(fiber.Handler) fiber.Handler // adds a check in front of the others; may be nil
 
-	done map[*fiber.Route]int // how many of each route's handlers have been dealt with
+	done map[*fiber.Route]int // how many of each route's handlers wrapNew has processed
 }
 
 // wrapNew wraps the handlers that the host has added since the last call. The caller must hold stackMu. Requests may be

@@ -305,8 +305,8 @@ func (w *waiter) isStopping() bool {
 	return request.IsClosed(w.queuesClosed()) || w.record.IsHostStopping()
 }
 
-// queuesClosed returns the channel that sends waiters to another gateway. It's nil for a waiter in this process, which
-// has no other.
+// queuesClosed returns the channel that sends waiters to another gateway. It's nil for an in-process waiter, which
+// has no other gateway to try.
 func (w *waiter) queuesClosed() <-chan struct{} {
 	if w.isInProcess {
 		return nil

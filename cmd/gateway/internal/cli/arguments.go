@@ -138,7 +138,7 @@ func (c Command) checkFlagValues(flags *pflag.FlagSet, words []string) error {
 	return nil
 }
 
-// flagNamedBy returns the flag that a word is meant as, even if its dashes are wrong, or nil.
+// flagNamedBy returns the flag that word names, even if its dashes are wrong. It returns nil if there is none.
 func flagNamedBy(flags *pflag.FlagSet, word string) *pflag.Flag {
 	typed, _, _ := strings.Cut(spelling.Plain(word), "=")
 	name := strings.TrimLeft(typed, "-")

@@ -64,7 +64,7 @@ func checkURL(text string) error {
 	return err
 }
 
-// Failover describes a change to another of the gateways in LOCKS_URL.
+// Failover returns the message for a switch to another gateway in LOCKS_URL.
 func Failover(host string, reason error) string {
 	return fmt.Sprintf("changed to the gateway %s: %v", host, reason)
 }

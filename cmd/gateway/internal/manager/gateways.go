@@ -50,8 +50,8 @@ func (c *Client) attempt(ctx context.Context, r call) error {
 	return fmt.Errorf("no gateway is available: %w", failures)
 }
 
-// mayGoElsewhere reports whether to send a call to the next gateway after err. A change moves on only if it was never
-// sent. That is enough, because commands read the registry before they change it, which finds a working gateway.
+// mayGoElsewhere reports whether to send a call to the next gateway after err. A write fails over only if it was never
+// sent. That is enough, because commands read the registry before writing to it, and the read finds a working gateway.
 func (r call) mayGoElsewhere(err error) bool {
 	if r.method != http.MethodGet {
 		failed, ok := errors.AsType[*net.OpError](err)

@@ -19,7 +19,7 @@ type lockedRun struct {
 	client *locks.Client
 	holder holder
 
-	writing sync.Mutex // guards stderr, since refused renewals and changes of gateway are reported from other goroutines
+	writing sync.Mutex // guards stderr, since refused renewals and failovers are reported from other goroutines
 	stderr  io.Writer
 }
 
