@@ -110,11 +110,11 @@ type mac struct {
 
 // sign returns a signature, which is valid until the next call.
 func (m *mac) sign(fields []byte, project uuid.UUID, r Request) []byte {
-	b := append(m.message[:0], project[:]...)
-	b = appendWithLength(b, fields)
-	b = appendWithLength(b, r.ID)
-	b = appendWithLength(b, r.Method)
-	m.message = append(b, bytes.TrimRight(r.Target, "?")...) // an app doesn't see an empty query
+	m.message = append(m.message[:0], project[:]...)
+	m.message = appendWithLength(m.message, fields)
+	m.message = appendWithLength(m.message, r.ID)
+	m.message = appendWithLength(m.message, r.Method)
+	m.message = append(m.message, bytes.TrimRight(r.Target, "?")...) // an app doesn't see an empty query
 
 	m.hash.Reset()
 	m.hash.Write(m.message)

@@ -2,6 +2,7 @@ package stamp
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -75,8 +76,8 @@ func TestAccept_TakesEachStampOnceInAnyOrder(t *testing.T) {
 	}
 
 	for _, want := range []bool{true, false} {
-		for i := len(stamps) - 1; i >= 0; i-- {
-			if got := accepts(app, stamps[i]); got != want {
+		for i, stamp := range slices.Backward(stamps) {
+			if got := accepts(app, stamp); got != want {
 				t.Fatalf("stamp %d: got accepted %t, want %t", i, got, want)
 			}
 		}

@@ -106,7 +106,7 @@ func (p *Plan) create(ctx context.Context, s step) (warnings []string, err error
 	}
 
 	project, err := p.client.Add(ctx, s.projectID, fields)
-	if s.plan == "" && manager.HasStatus(err, http.StatusBadRequest) && strings.Contains(err.Error(), "plan") {
+	if s.plan == "" && manager.HasStatus(err, http.StatusBadRequest) && strings.Contains(err.Error(), "--no-plan") {
 		err = fmt.Errorf("the project would have no daily or monthly quota; name its plan in the file's plan column, "+
 			"or register it without one first: gateway project add NAME --no-plan --id %s", s.projectID)
 	}
