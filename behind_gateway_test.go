@@ -5,8 +5,6 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -16,7 +14,6 @@ import (
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/gatewaytest"
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
@@ -27,14 +24,8 @@ import (
 // newSiteOn is like newSite, but uses the store at a URL.
 func newSiteOn(t *testing.T, store, policy string, env ...string) *site {
 	t.Helper()
-	s := &site{t: t, policyFile: filepath.Join(t.TempDir(), "policy.yaml"), log: &testkit.Log{}, audit: &testkit.Log{}}
-	must(t, os.WriteFile(s.policyFile, []byte(policy), 0o600))
-
-	s.Embedded = gatewaytest.New(t, gateway.Config{
-		Secret: testSecret, PolicyFile: s.policyFile, AuditLog: s.audit, Logger: s.log.Logger(),
-		Stores: stores.FromSettings, Env: append(env, "GATEWAY_STORE="+store, "GATEWAY_STORE_TIMEOUT=30s"),
-	})
-	return s
+	env = append(env, "GATEWAY_STORE="+store, "GATEWAY_STORE_TIMEOUT=30s")
+	return newSiteWith(t, policy, gateway.Config{Stores: stores.FromSettings, Env: env})
 }
 
 // chain is a gateway in front of a protected app.

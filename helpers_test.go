@@ -37,13 +37,23 @@ type site struct {
 // newSite returns a gateway that audits every request. In the policy, PROJECT stands for the default project of Key.
 func newSite(t *testing.T, policy string, env ...string) *site {
 	t.Helper()
+	return newSiteWith(t, policy, gateway.Config{Env: env})
+}
+
+// newSiteWith is like newSite, but starts from the given config.
+func newSiteWith(t *testing.T, policy string, config gateway.Config) *site {
+	t.Helper()
 	s := &site{t: t, policyFile: filepath.Join(t.TempDir(), "policy.yaml"), log: &testkit.Log{}, audit: &testkit.Log{}}
 	project := uuid.New()
 	must(t, os.WriteFile(s.policyFile, []byte(strings.ReplaceAll(policy, "PROJECT", project.String())), 0o600))
 
-	s.Embedded = gatewaytest.New(t, gateway.Config{
-		Secret: testSecret, PolicyFile: s.policyFile, Env: append(env, "GATEWAY_AUDIT_FORWARDED=all"), AuditLog: s.audit, Logger: s.log.Logger(),
-	})
+	config.Secret = testSecret
+	config.PolicyFile = s.policyFile
+	config.Env = append(config.Env, "GATEWAY_AUDIT_FORWARDED=all")
+	config.AuditLog = s.audit
+	config.Logger = s.log.Logger()
+
+	s.Embedded = gatewaytest.New(t, config)
 	s.Project = project
 	return s
 }
