@@ -71,8 +71,8 @@ func (g *Gateway) openStamps() *stamp.Signer {
 	return signer
 }
 
-// shareStampKey returns the stored key. If there is none, it stores own.
-func shareStampKey(ctx context.Context, storage lists.Storage, own string) (key string, err error) {
+// shareStampKey returns the stored key. If the store has no key, it saves and returns the candidate.
+func shareStampKey(ctx context.Context, storage lists.Storage, candidate string) (key string, err error) {
 	refused, err := lists.Merge(ctx, storage, stampKeyList, 1, []lists.Key{stampKeyRow}, func(_ lists.Key, value []byte) []byte {
 		var row storedStampKey
 		if json.Unmarshal(value, &row) == nil && row.Key != "" {
@@ -80,8 +80,8 @@ func shareStampKey(ctx context.Context, storage lists.Storage, own string) (key 
 			return value
 		}
 
-		key = own
-		value, _ = json.Marshal(storedStampKey{Key: own}) // can't fail for this type
+		key = candidate
+		value, _ = json.Marshal(storedStampKey{Key: candidate}) // can't fail for this type
 		return value
 	})
 	if len(refused) > 0 {

@@ -45,7 +45,7 @@ func (k *check) writeTally(all limits) {
 
 	t.Counts = t.Counts[:0]
 	for i := range all {
-		if l := &all[i]; l.need > 0 { // a free request takes nothing from a limit on credits
+		if l := &all[i]; l.need > 0 { // a free request doesn't count against credit limits
 			// Cap the count, so that an app with the same limit never refuses what this gateway has admitted.
 			t.Counts = append(t.Counts, stamp.Count{Limit: k.counterOf(l), Used: min(l.used, l.allowed)})
 		}

@@ -25,7 +25,7 @@ const (
 // missStreak tracks consecutive waits that no replica confirmed, although the replicas were responding.
 type missStreak struct {
 	mu          sync.Mutex
-	first, last time.Time // when the first and the last wait ended; zero if there is no streak
+	first, last time.Time // end times of the first and last waits; zero without a streak
 }
 
 // add records a wait that failed.

@@ -24,7 +24,7 @@ func (e Handlers) watchBodyLimit(app *fiber.App) {
 		limit = fiber.DefaultBodyLimit
 	}
 
-	e.routes() // builds the first table, if there is none
+	e.routes() // ensures that the route table has been built
 	e.shared.reloading.Lock()
 	defer e.shared.reloading.Unlock()
 	if !slices.Contains(e.shared.bodyLimits, limit) {

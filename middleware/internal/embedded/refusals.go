@@ -163,7 +163,7 @@ func (loadedViews) Load() error { return nil }
 // setRendered copies a rendered response to the host's, in which earlier middleware may have set headers.
 func setRendered(host *fiber.Ctx, from *fasthttp.Response) {
 	to := &host.Response().Header
-	to.Set(fiber.HeaderCacheControl, "no-store") // by default, caches may store a 301 or a 404 and serve it to everyone
+	to.Set(fiber.HeaderCacheControl, "no-store") // otherwise a cache could store a 301 or a 404 and serve it to everyone
 
 	isReplaced := map[string]bool{}
 	for name, value := range from.Header.All() {
