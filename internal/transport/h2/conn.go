@@ -226,6 +226,11 @@ func (w *wire) Write(p []byte) (int, error) {
 		return 0, net.ErrClosed
 	}
 
+	if w.advisory.isPending() { // in case GOAWAY follows this write
+		socket.SetCork(w.Conn, true)
+		defer socket.SetCork(w.Conn, false)
+	}
+
 	n, err := w.Conn.Write(p)
 	w.advisory.observe(p[:n])
 	if err == nil && w.advisory.isNext() {

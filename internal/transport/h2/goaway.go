@@ -12,6 +12,9 @@ const advisoryGoAwayFrame = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x7f\xff\x
 // were already in transit. A load balancer can't retry such a request if it has a body.
 //
 // The frame is held back until a response ends, because some clients abandon their in-flight requests on any GOAWAY.
+//
+// It then goes out in the same packet as the end of that response, but in its own TLS record. Node fails the requests
+// that it has queued but not yet written when it reads a GOAWAY, and it writes them after each record that it reads.
 type advisoryGoAway struct {
 	isRetired func() bool
 
@@ -20,6 +23,9 @@ type advisoryGoAway struct {
 	isDue       bool
 	hasGoneAway bool // true once any GOAWAY was sent; advisoryGoAwayFrame must not follow one with a lower stream id
 }
+
+// isPending reports whether the gateway is shutting down and has yet to send a GOAWAY.
+func (a *advisoryGoAway) isPending() bool { return !a.hasGoneAway && a.isRetired() }
 
 // isNext reports whether advisoryGoAwayFrame has to be sent now.
 func (a *advisoryGoAway) isNext() bool {

@@ -34,6 +34,9 @@ func Readable(c net.Conn) bool { return peek(c) >= hasData }
 // HasUnsent is unsupported on this platform and returns false.
 func HasUnsent(net.Conn) bool { return false }
 
+// SetCork does nothing on this platform.
+func SetCork(net.Conn, bool) {}
+
 // UnreadFor is unsupported on this platform and returns 0.
 func UnreadFor(net.Conn) time.Duration { return 0 }
 
