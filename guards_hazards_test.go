@@ -34,6 +34,10 @@ func encryptCookies() fiber.Handler {
 	return encryptcookie.New(encryptcookie.Config{Key: encryptcookie.GenerateKey()})
 }
 
+func isUnder(prefix string) func(*fiber.Ctx) bool {
+	return func(c *fiber.Ctx) bool { return strings.HasPrefix(c.Path(), prefix) }
+}
+
 // setupCase is an app, and a request to it with a valid key.
 type setupCase struct {
 	name    string
@@ -151,7 +155,35 @@ func TestGuard_RefusesBehindMiddlewareThatStoresResponses(t *testing.T) {
 		{name: "idempotency before the lock endpoints", line: "DELETE /locks/a", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
 			app.Use(idempotency.New(), s.Handler())
 		}},
+		{name: "cache inside skip", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
+			app.Use(s.Handler(), skip.New(skip.New(cache.New(), never), never)).Use("/members", s.Guard())
+		}},
+		{name: "cache inside skip, after Protect", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
+			s.Protect(app)
+			app.Use(skip.New(cache.New(), never)).Get("/members/:file", s.Guard(), sendOK)
+		}},
+		{name: "cache inside skip, before many handlers", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
+			app.Use(s.Handler(), skip.New(cache.New(), never))
+			for range 200 {
+				app.Use((*fiber.Ctx).Next)
+			}
+			app.Use(s.Guard())
+		}},
+		{name: "idempotency inside skip", line: post, wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
+			app.Use(s.Handler(), skip.New(idempotency.New(), never), s.Guard())
+		}},
+		{name: "cache inside skip, before the lock endpoints", line: "GET /locks/a", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
+			app.Use(skip.New(cache.New(), never), s.Handler())
+		}},
 
+		{name: "cache that is skipped", build: func(s *site, app *fiber.App) {
+			app.Use(s.Handler(), skip.New(cache.New(), isUnder("/members")), s.Guard())
+		}},
+		{name: "cache inside skip, after the guard", build: func(s *site, app *fiber.App) { app.Use(s.Handler(), s.Guard(), skip.New(cache.New(), never)) }},
+		{name: "cache inside skip, and guarded writes", line: post, build: func(s *site, app *fiber.App) {
+			app.Use(s.Handler(), skip.New(cache.New(), never), s.Guard())
+		}},
+		{name: "harmless middleware inside skip", build: func(s *site, app *fiber.App) { app.Use(s.Handler(), skip.New(cors.New(), never), s.Guard()) }},
 		{name: "cache on other paths", build: func(s *site, app *fiber.App) {
 			app.Use("/public", cache.New()).Get("/members", cache.New(), sendOK).Use(s.Handler()).Use("/members", s.Guard())
 		}},
@@ -205,6 +237,19 @@ func TestProtect_AllowsAnEarlierCacheOnlyOnOpenPaths(t *testing.T) {
 			build(s, app)
 			s.setPolicy("{}")
 		}},
+	})
+}
+
+func TestProtect_AllowsAnEarlierCacheThatClosedPathsSkip(t *testing.T) {
+	t.Parallel()
+	build := func(s *site, app *fiber.App) {
+		app.Use(skip.New(cache.New(), isUnder("/members")))
+		s.Protect(app)
+	}
+	runSetupCases(t, publicPages, []setupCase{
+		{name: "open path", line: "GET /public/a", build: build},
+		{name: "skipped path", build: build},
+		{name: "closed path that isn't skipped", line: "GET /orders", wantFix: fixForStoring, build: build},
 	})
 }
 

@@ -3,7 +3,9 @@ package embedded
 import (
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gofiber/fiber/v2"
 )
@@ -19,6 +21,7 @@ const (
 	builtinCache         builtin = "cache"
 	builtinIdempotency   builtin = "idempotency"
 	builtinEncryptCookie builtin = "encryptcookie"
+	builtinSkip          builtin = "skip"
 )
 
 func (b builtin) servesFiles() bool     { return b == builtinStatic || b == builtinFilesystem }
@@ -28,7 +31,7 @@ func (b builtin) storesResponses() bool { return b == builtinCache || b == built
 var fiberSource = regexp.MustCompile(`gofiber/fiber/v2(?:@[^/]+)?/(.+)$`)
 
 // builtinOf recognizes a handler by the file that defines it. Unlike its name, that doesn't depend on inlining, and the
-// gateway doesn't have to link the package. It can't see through the host's own wrappers.
+// gateway doesn't have to link the package. It can't see through wrappers.
 func builtinOf(handler fiber.Handler) builtin {
 	handler = originalOf(handler)
 	if handler == nil { // Fiber accepts that, as long as no request reaches it
@@ -37,6 +40,11 @@ func builtinOf(handler fiber.Handler) builtin {
 
 	code := runtime.FuncForPC(codeOf(handler))
 	file, _ := code.FileLine(code.Entry())
+	return builtinDefinedIn(file, code.Name())
+}
+
+// builtinDefinedIn returns the handler that a function belongs to, given the function's file and full name.
+func builtinDefinedIn(file, function string) builtin {
 	match := fiberSource.FindStringSubmatch(file)
 	if match == nil {
 		return builtinNone
@@ -53,10 +61,43 @@ func builtinOf(handler fiber.Handler) builtin {
 		return builtinIdempotency
 	case "middleware/encryptcookie/encryptcookie.go":
 		return builtinEncryptCookie
+	case "middleware/skip/skip.go":
+		return builtinSkip
 	case "middleware/adaptor/adaptor.go":
-		if !strings.Contains(code.Name(), ".HTTPMiddleware.") {
+		if !strings.Contains(function, ".HTTPMiddleware.") {
 			return builtinNetHTTP
 		}
 	}
 	return builtinNone
+}
+
+// isOnCallStack reports whether the current goroutine is running inside the handler. Middleware stays on the stack until
+// the later handlers return, so this finds it even if it's wrapped. It's slow enough to be the last thing checked.
+func (b builtin) isOnCallStack() bool {
+	isCallInHandler := func(pc uintptr) bool { return builtinAt(pc) == b }
+
+	var callers [64]uintptr
+	for skipped := 0; ; skipped += len(callers) {
+		count := runtime.Callers(skipped, callers[:])
+		if slices.ContainsFunc(callers[:count], isCallInHandler) {
+			return true
+		}
+		if count < len(callers) {
+			return false
+		}
+	}
+}
+
+// builtinsByPC caches the results of builtinAt. It holds at most one entry for each call site in the program.
+var builtinsByPC sync.Map
+
+// builtinAt returns the handler that contains a program counter from runtime.Callers.
+func builtinAt(pc uintptr) builtin {
+	kind, isKnown := builtinsByPC.Load(pc)
+	if !isKnown {
+		frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+		kind = builtinDefinedIn(frame.File, frame.Function)
+		builtinsByPC.Store(pc, kind)
+	}
+	return kind.(builtin) //nolint:errcheck // the map has nothing else
 }

@@ -47,12 +47,26 @@ type responseStore struct {
 	kind   builtin
 	in     *hostRoute
 	index  int // position in the route's handlers
+
+	// isPossible is true if the route has Fiber's skip middleware at that position. It hides the handler that it wraps,
+	// so only a request's call stack shows whether that is this kind.
+	isPossible bool
 }
 
 func newResponseStore(kind builtin, in *hostRoute, index int) *responseStore {
 	text := fmt.Sprintf("Fiber's %s middleware on %s runs before an access check, so it would give one caller's response to others; "+
 		"add it after Protect, Handler and any guard, with the caller in its key, or only on public paths", kind, in.route.Path)
 	return &responseStore{hazard: &hazard{text: text}, kind: kind, in: in, index: index}
+}
+
+// possibleStores returns the response stores that the skip middleware at the given position may wrap.
+func possibleStores(in *hostRoute, index int) (stores []*responseStore) {
+	for _, kind := range []builtin{builtinCache, builtinIdempotency} {
+		store := newResponseStore(kind, in, index)
+		store.isPossible = true
+		stores = append(stores, store)
+	}
+	return stores
 }
 
 // findHazards inspects the routes of one method.
@@ -71,6 +85,8 @@ func (l *layout) findHazards(routes []*hostRoute) {
 				l.unsafeCookies = &hazard{text: unsafeCookiesText}
 			case kind.storesResponses():
 				stores = append(stores, newResponseStore(kind, r, i))
+			case kind == builtinSkip:
+				stores = append(stores, possibleStores(r, i)...)
 			case kind.servesFiles() && !checksPaths:
 				l.markOpenFiles(r, kind)
 			}
@@ -157,7 +173,10 @@ func (l *layout) storeBefore(host *fiber.Ctx) *responseStore {
 	}
 
 	for _, store := range r.stores {
-		if store.hasRun(host, r) && store.handlesMethod(host) {
+		if !store.hasRun(host, r) || !store.handlesMethod(host) {
+			continue
+		}
+		if !store.isPossible || store.kind.isOnCallStack() {
 			return store
 		}
 	}
@@ -210,7 +229,7 @@ func checkBeforeProtect(app *fiber.App, table *routing.Table) error {
 	}
 	for _, r := range l.atRisk {
 		for _, store := range r.stores {
-			if coversChecks(store.in.pattern, table) {
+			if !store.isPossible && coversChecks(store.in.pattern, table) {
 				return store.hazard.asError()
 			}
 		}
