@@ -3,6 +3,7 @@ package disk
 import (
 	"errors"
 	"io/fs"
+	"os"
 	"path/filepath"
 )
 
@@ -12,5 +13,15 @@ func CheckWritable(path string) error {
 	if err := writable(path); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return writable(filepath.Dir(path))
+
+	// Creating the file follows a dangling link. Paths aren't cleaned, because that would misread ".." after a link.
+	dir, _ := filepath.Split(path)
+	target, err := os.Readlink(path)
+	switch {
+	case err != nil: // not a link
+		return writable(dir + ".")
+	case filepath.IsAbs(target):
+		return CheckWritable(target)
+	}
+	return CheckWritable(dir + target)
 }
