@@ -145,10 +145,12 @@ func TestPolicy_ShowsInheritedUpstreamsAndKeys(t *testing.T) {
   /: {auth: deny, key_header: X-Key}
   /files: {auth: required, upstream: "http://files", strip_prefix: true}
   /files/big: {max_body: 200MB}
-  /files/public: {auth: off}`)
+  /files/public: {auth: off}
+  /files/trash: {auth: deny}`)
 
 	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file), "valid policy",
-		"inherited upstreams: /files/big http://files from /files, strip_prefix from /files /files/public http://files from /files")
+		"inherited upstreams: /files/big http://files from /files, strip_prefix from /files /files/public http://files from /files",
+		"/files/trash (denied) http://files from /files")
 	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "explain", file, "--path", "/files/big/a"), `is forwarded as "/big/a"`,
 		"upstream http://files inherited from route /files, line 3", "key_header X-Key inherited from route /, line 2")
 }

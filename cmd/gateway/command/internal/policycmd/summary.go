@@ -131,7 +131,7 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 	PrintOpenPaths(out, routes)
 }
 
-// summarizeInheritedUpstreams lists the plain routes that forward requests like a route above them.
+// summarizeInheritedUpstreams lists the plain routes that inherit how to forward requests from a route above them.
 func summarizeInheritedUpstreams(out io.Writer, routes []*routing.Route) {
 	heading := "inherited upstreams:\n"
 	for _, r := range routes {
@@ -145,10 +145,16 @@ func summarizeInheritedUpstreams(out io.Writer, routes []*routing.Route) {
 		add("strip_prefix", r.Stripped != "", "strip_prefix")
 		add("send_secret", r.SendSecret, "send_secret")
 
-		if len(inherited) > 0 && !r.IsPattern() && r.Auth != policy.AuthDeny {
-			fmt.Fprintf(out, "%s  %s\t%s\n", heading, r.Prefix, strings.Join(inherited, ", "))
-			heading = ""
+		if len(inherited) == 0 || r.IsPattern() {
+			continue
 		}
+
+		name := r.Prefix
+		if r.Auth == policy.AuthDeny { // it forwards nothing, but its upstream decides which API's paths it closes
+			name += " (denied)"
+		}
+		fmt.Fprintf(out, "%s  %s\t%s\n", heading, name, strings.Join(inherited, ", "))
+		heading = ""
 	}
 }
 
