@@ -180,7 +180,7 @@ func TestGuard_RefusesBehindMiddlewareThatStoresResponses(t *testing.T) {
 			app.Use(s.Handler(), skip.New(cache.New(), isUnder("/members")), s.Guard())
 		}},
 		{name: "cache inside skip, after the guard", build: func(s *site, app *fiber.App) { app.Use(s.Handler(), s.Guard(), skip.New(cache.New(), never)) }},
-		{name: "cache inside skip, and guarded writes", line: post, build: func(s *site, app *fiber.App) {
+		{name: "cache inside skip, with a guarded POST", line: post, build: func(s *site, app *fiber.App) {
 			app.Use(s.Handler(), skip.New(cache.New(), never), s.Guard())
 		}},
 		{name: "harmless middleware inside skip", build: func(s *site, app *fiber.App) { app.Use(s.Handler(), skip.New(cors.New(), never), s.Guard()) }},
@@ -240,7 +240,7 @@ func TestProtect_AllowsAnEarlierCacheOnlyOnOpenPaths(t *testing.T) {
 	})
 }
 
-func TestProtect_AllowsAnEarlierCacheThatClosedPathsSkip(t *testing.T) {
+func TestProtect_AllowsAnEarlierCacheThatSkipsProtectedPaths(t *testing.T) {
 	t.Parallel()
 	build := func(s *site, app *fiber.App) {
 		app.Use(skip.New(cache.New(), isUnder("/members")))
@@ -249,7 +249,7 @@ func TestProtect_AllowsAnEarlierCacheThatClosedPathsSkip(t *testing.T) {
 	runSetupCases(t, publicPages, []setupCase{
 		{name: "open path", line: "GET /public/a", build: build},
 		{name: "skipped path", build: build},
-		{name: "closed path that isn't skipped", line: "GET /orders", wantFix: fixForStoring, build: build},
+		{name: "protected path that isn't skipped", line: "GET /orders", wantFix: fixForStoring, build: build},
 	})
 }
 

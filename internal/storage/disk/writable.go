@@ -14,7 +14,8 @@ func CheckWritable(path string) error {
 		return err
 	}
 
-	// Creating the file follows a dangling link. Paths aren't cleaned, because that would misread ".." after a link.
+	// If path is a dangling symlink, creating the file creates the link's target, so check that instead. Don't clean
+	// the paths: filepath.Clean resolves ".." incorrectly after a symlink.
 	dir, _ := filepath.Split(path)
 	target, err := os.Readlink(path)
 	switch {

@@ -226,7 +226,7 @@ func (w *wire) Write(p []byte) (int, error) {
 		return 0, net.ErrClosed
 	}
 
-	if w.advisory.isPending() { // in case GOAWAY follows this write
+	if w.advisory.isPending() { // if GOAWAY follows this write, send both in one packet
 		socket.SetCork(w.Conn, true)
 		defer socket.SetCork(w.Conn, false)
 	}

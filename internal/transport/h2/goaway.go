@@ -13,8 +13,9 @@ const advisoryGoAwayFrame = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x7f\xff\x
 //
 // The frame is held back until a response ends, because some clients abandon their in-flight requests on any GOAWAY.
 //
-// It then goes out in the same packet as the end of that response, but in its own TLS record. Node fails the requests
-// that it has queued but not yet written when it reads a GOAWAY, and it writes them after each record that it reads.
+// On Linux, the frame is sent in the same packet as the end of that response, but in its own TLS record. When Node reads
+// a GOAWAY, it fails any requests that are still queued. It flushes that queue after reading each record, so the queue is
+// empty when it reaches the GOAWAY.
 type advisoryGoAway struct {
 	isRetired func() bool
 

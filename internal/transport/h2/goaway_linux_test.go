@@ -55,6 +55,6 @@ func TestAdvisoryGoAway_SharesAPacketWithTheEndOfTheResponse(t *testing.T) {
 	}
 
 	if want := []bool{false, true, true, false}; !slices.Equal(conn.wasCorked, want) {
-		t.Errorf("writing a response, the first response of a shutdown, GOAWAY and another response: got corked %v, want %v", conn.wasCorked, want)
+		t.Errorf("writing a response, the first response during shutdown, GOAWAY and another response: got corked %v, want %v", conn.wasCorked, want)
 	}
 }

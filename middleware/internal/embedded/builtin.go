@@ -3,7 +3,6 @@ package embedded
 import (
 	"regexp"
 	"runtime"
-	"slices"
 	"strings"
 	"sync"
 
@@ -43,7 +42,7 @@ func builtinOf(handler fiber.Handler) builtin {
 	return builtinDefinedIn(file, code.Name())
 }
 
-// builtinDefinedIn returns the handler that a function belongs to, given the function's file and full name.
+// builtinDefinedIn returns the builtin that a function belongs to, given the function's file and full name.
 func builtinDefinedIn(file, function string) builtin {
 	match := fiberSource.FindStringSubmatch(file)
 	if match == nil {
@@ -71,19 +70,21 @@ func builtinDefinedIn(file, function string) builtin {
 	return builtinNone
 }
 
-// isOnCallStack reports whether the current goroutine is running inside the handler. Middleware stays on the stack until
-// the later handlers return, so this finds it even if it's wrapped. It's slow enough to be the last thing checked.
-func (b builtin) isOnCallStack() bool {
-	isCallInHandler := func(pc uintptr) bool { return builtinAt(pc) == b }
-
+// storesOnCallStack returns the cache and idempotency middleware that the current goroutine is running in. Middleware
+// stays on the stack until the later handlers return, so this finds even wrapped middleware. It takes about 6 µs, so
+// check cheaper conditions first.
+func storesOnCallStack() (found []builtin) {
 	var callers [64]uintptr
 	for skipped := 0; ; skipped += len(callers) {
 		count := runtime.Callers(skipped, callers[:])
-		if slices.ContainsFunc(callers[:count], isCallInHandler) {
-			return true
+		for _, pc := range callers[:count] {
+			if kind := builtinAt(pc); kind.storesResponses() {
+				found = append(found, kind)
+			}
 		}
+
 		if count < len(callers) {
-			return false
+			return found
 		}
 	}
 }
@@ -91,7 +92,7 @@ func (b builtin) isOnCallStack() bool {
 // builtinsByPC caches the results of builtinAt. It holds at most one entry for each call site in the program.
 var builtinsByPC sync.Map
 
-// builtinAt returns the handler that contains a program counter from runtime.Callers.
+// builtinAt returns the builtin whose code contains pc, a program counter from runtime.Callers.
 func builtinAt(pc uintptr) builtin {
 	kind, isKnown := builtinsByPC.Load(pc)
 	if !isKnown {
@@ -99,5 +100,5 @@ func builtinAt(pc uintptr) builtin {
 		kind = builtinDefinedIn(frame.File, frame.Function)
 		builtinsByPC.Store(pc, kind)
 	}
-	return kind.(builtin) //nolint:errcheck // the map has nothing else
+	return kind.(builtin) //nolint:errcheck // the map holds only builtin values
 }

@@ -48,9 +48,9 @@ type responseStore struct {
 	in     *hostRoute
 	index  int // position in the route's handlers
 
-	// isPossible is true if the route has Fiber's skip middleware at that position. It hides the handler that it wraps,
-	// so only a request's call stack shows whether that is this kind.
-	isPossible bool
+	// isUnconfirmed is true if the handler at index is Fiber's skip middleware, which hides the handler that it wraps.
+	// Only a request's call stack shows whether a store of this kind is running.
+	isUnconfirmed bool
 }
 
 func newResponseStore(kind builtin, in *hostRoute, index int) *responseStore {
@@ -63,7 +63,7 @@ func newResponseStore(kind builtin, in *hostRoute, index int) *responseStore {
 func possibleStores(in *hostRoute, index int) (stores []*responseStore) {
 	for _, kind := range []builtin{builtinCache, builtinIdempotency} {
 		store := newResponseStore(kind, in, index)
-		store.isPossible = true
+		store.isUnconfirmed = true
 		stores = append(stores, store)
 	}
 	return stores
@@ -172,11 +172,12 @@ func (l *layout) storeBefore(host *fiber.Ctx) *responseStore {
 		return nil
 	}
 
+	onCallStack := sync.OnceValue(storesOnCallStack)
 	for _, store := range r.stores {
 		if !store.hasRun(host, r) || !store.handlesMethod(host) {
 			continue
 		}
-		if !store.isPossible || store.kind.isOnCallStack() {
+		if !store.isUnconfirmed || slices.Contains(onCallStack(), store.kind) {
 			return store
 		}
 	}
@@ -229,7 +230,7 @@ func checkBeforeProtect(app *fiber.App, table *routing.Table) error {
 	}
 	for _, r := range l.atRisk {
 		for _, store := range r.stores {
-			if !store.isPossible && coversChecks(store.in.pattern, table) {
+			if !store.isUnconfirmed && coversChecks(store.in.pattern, table) {
 				return store.hazard.asError()
 			}
 		}

@@ -131,7 +131,7 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 	PrintOpenPaths(out, routes)
 }
 
-// summarizeInheritedUpstreams lists the plain routes that inherit how to forward requests from a route above them.
+// summarizeInheritedUpstreams lists the plain routes that inherit forwarding settings from a route above them.
 func summarizeInheritedUpstreams(out io.Writer, routes []*routing.Route) {
 	heading := "inherited upstreams:\n"
 	for _, r := range routes {
@@ -150,7 +150,7 @@ func summarizeInheritedUpstreams(out io.Writer, routes []*routing.Route) {
 		}
 
 		name := r.Prefix
-		if r.Auth == policy.AuthDeny { // it forwards nothing, but its upstream decides which API's paths it closes
+		if r.Auth == policy.AuthDeny { // a denied route forwards nothing, but it still blocks paths on its upstream
 			name += " (denied)"
 		}
 		fmt.Fprintf(out, "%s  %s\t%s\n", heading, name, strings.Join(inherited, ", "))
