@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/gofiber/fiber/v2/middleware/adaptor"
@@ -184,6 +185,10 @@ func TestGuard_RefusesBehindMiddlewareThatStoresResponses(t *testing.T) {
 			app.Use(s.Handler(), skip.New(cache.New(), never), s.Guard())
 		}},
 		{name: "harmless middleware inside skip", build: func(s *site, app *fiber.App) { app.Use(s.Handler(), skip.New(cors.New(), never), s.Guard()) }},
+		{name: "disabled cache", build: func(s *site, app *fiber.App) {
+			disabled := cache.New(cache.Config{Expiration: -time.Second})
+			app.Use(disabled, skip.New(disabled, never), s.Handler(), s.Guard())
+		}},
 		{name: "cache on other paths", build: func(s *site, app *fiber.App) {
 			app.Use("/public", cache.New()).Get("/members", cache.New(), sendOK).Use(s.Handler()).Use("/members", s.Guard())
 		}},
@@ -250,6 +255,13 @@ func TestProtect_AllowsAnEarlierCacheThatSkipsProtectedPaths(t *testing.T) {
 		{name: "open path", line: "GET /public/a", build: build},
 		{name: "skipped path", build: build},
 		{name: "protected path that isn't skipped", line: "GET /orders", wantFix: fixForStoring, build: build},
+		{name: "later cache, and routing that restarts", build: func(s *site, app *fiber.App) {
+			build(s, app)
+			app.Get("/members/report.txt", cache.New(), func(c *fiber.Ctx) error {
+				c.Path("/members/latest.txt")
+				return c.RestartRouting()
+			})
+		}},
 	})
 }
 

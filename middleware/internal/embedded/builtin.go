@@ -55,7 +55,9 @@ func builtinDefinedIn(file, function string) builtin {
 	case "middleware/filesystem/filesystem.go":
 		return builtinFilesystem
 	case "middleware/cache/cache.go":
-		return builtinCache
+		if !strings.HasSuffix(function, "/cache.New.func1") { // the no-op that a negative Expiration selects
+			return builtinCache
+		}
 	case "middleware/idempotency/idempotency.go":
 		return builtinIdempotency
 	case "middleware/encryptcookie/encryptcookie.go":
@@ -70,17 +72,21 @@ func builtinDefinedIn(file, function string) builtin {
 	return builtinNone
 }
 
-// storesOnCallStack returns the cache and idempotency middleware that the current goroutine is running in. Middleware
-// stays on the stack until the later handlers return, so this finds even wrapped middleware. It takes about 6 µs, so
-// check cheaper conditions first.
-func storesOnCallStack() (found []builtin) {
+// storesCalledBySkip returns the cache and idempotency middleware that Fiber's skip middleware has called for the current
+// request. It reads the call stack, where middleware stays until later handlers return. That takes about 6 µs, so check
+// cheaper conditions first.
+func storesCalledBySkip() (found []builtin) {
 	var callers [64]uintptr
+	var callee builtin
+
 	for skipped := 0; ; skipped += len(callers) {
 		count := runtime.Callers(skipped, callers[:])
 		for _, pc := range callers[:count] {
-			if kind := builtinAt(pc); kind.storesResponses() {
-				found = append(found, kind)
+			caller := builtinAt(pc)
+			if caller == builtinSkip && callee.storesResponses() {
+				found = append(found, callee)
 			}
+			callee = caller
 		}
 
 		if count < len(callers) {

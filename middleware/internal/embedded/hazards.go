@@ -172,12 +172,12 @@ func (l *layout) storeBefore(host *fiber.Ctx) *responseStore {
 		return nil
 	}
 
-	onCallStack := sync.OnceValue(storesOnCallStack)
+	calledBySkip := sync.OnceValue(storesCalledBySkip)
 	for _, store := range r.stores {
 		if !store.hasRun(host, r) || !store.handlesMethod(host) {
 			continue
 		}
-		if !store.isUnconfirmed || slices.Contains(onCallStack(), store.kind) {
+		if !store.isUnconfirmed || slices.Contains(calledBySkip(), store.kind) {
 			return store
 		}
 	}
