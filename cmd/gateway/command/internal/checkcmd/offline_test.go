@@ -58,6 +58,11 @@ func TestCheckOffline_FailsIfTheGatewayWouldNotStart(t *testing.T) {
 	withPolicy(issuerWith("jwks_file: "+missing)).Fails("check --offline", "jwks_file", missing)
 	withPolicy(issuerWith("jwks_file: "+notKeys)).Fails("check --offline", "jwks_file", "neither a JSON Web Key Set nor PEM")
 
+	danglingLink := filepath.Join(dir, "link")
+	if err := os.Symlink(missing, danglingLink); err != nil {
+		t.Fatal(err)
+	}
+
 	withoutCA := "postgres://127.0.0.1:1/locks?sslmode=verify-full&sslrootcert=" + missing
 	for _, c := range []struct{ setting, value, want string }{
 		{"GATEWAY_STORE", "redis://127.0.0.1:1/first", "database"},
@@ -66,6 +71,7 @@ func TestCheckOffline_FailsIfTheGatewayWouldNotStart(t *testing.T) {
 		{"GATEWAY_STORE", withoutCA, "CA file"},
 		{"GATEWAY_STORE", "bolt://" + dir, "directory"},
 		{"GATEWAY_STORE", "bolt://" + filepath.Join(notKeys, "locks.db"), "directory"},
+		{"GATEWAY_STORE", "bolt://" + filepath.Join(danglingLink, "locks.db"), "missing directory"},
 		{"GATEWAY_REGISTRY", withoutCA, "CA file"},
 		{"GATEWAY_REGISTRY", "bolt://" + dir, "directory"},
 		{"GATEWAY_AUDIT_HISTORY", withoutCA, "CA file"},
