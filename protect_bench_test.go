@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/gofiber/fiber/v2"
+	"github.com/gofiber/fiber/v2/middleware/skip"
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
@@ -18,13 +19,16 @@ import (
 // BenchmarkProtect measures an admitted request, without the network. The store counts such requests in advance, so nearly
 // all of the time is the middleware's own.
 func BenchmarkProtect(b *testing.B) {
-	for _, name := range []string{"policy", "guard"} {
+	for _, name := range []string{"policy", "guard", "skip"} {
 		b.Run(name, func(b *testing.B) {
 			policyFile := filepath.Join(b.TempDir(), "policy.yaml")
 			must(b, os.WriteFile(policyFile, []byte("default: {requests_per_minute: 1000000000}"), 0o600))
 			g := gatewaytest.New(b, gateway.Config{PolicyFile: policyFile, AuditLog: io.Discard})
 
 			app, served := fiber.New(), 0
+			if name == "skip" {
+				app.Use(skip.New((*fiber.Ctx).Next, never))
+			}
 			g.Protect(app)
 			api := app.Group("/api", (*fiber.Ctx).Next)
 			if name == "guard" {

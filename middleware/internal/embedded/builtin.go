@@ -73,8 +73,8 @@ func builtinDefinedIn(file, function string) builtin {
 }
 
 // storesCalledBySkip returns the cache and idempotency middleware that Fiber's skip middleware has called for the current
-// request. It reads the call stack, where middleware stays until later handlers return. That takes about 6 µs, so check
-// cheaper conditions first.
+// request. It reads the call stack, where middleware stays until later handlers return. That is slow, so check cheaper
+// conditions first.
 func storesCalledBySkip() (found []builtin) {
 	var callers [64]uintptr
 	var callee builtin
