@@ -255,7 +255,7 @@ func TestProtect_AllowsAnEarlierCacheThatSkipsProtectedPaths(t *testing.T) {
 		{name: "open path", line: "GET /public/a", build: build},
 		{name: "skipped path", build: build},
 		{name: "protected path that isn't skipped", line: "GET /orders", wantFix: fixForStoring, build: build},
-		{name: "later cache, and routing that restarts", build: func(s *site, app *fiber.App) {
+		{name: "RestartRouting behind a later cache", build: func(s *site, app *fiber.App) {
 			build(s, app)
 			app.Get("/members/report.txt", cache.New(), func(c *fiber.Ctx) error {
 				c.Path("/members/latest.txt")

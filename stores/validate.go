@@ -56,7 +56,9 @@ func validateDatabase(url configs.StoreURL) error {
 	for parent := filepath.Dir(path); parent != path && isMissing(parent); parent = filepath.Dir(path) {
 		path = parent
 	}
-	if target, err := os.Readlink(path); err == nil && path != url.Path { // mkdir doesn't follow a dangling link
+
+	needsDirectory := path != url.Path
+	if target, err := os.Readlink(path); err == nil && needsDirectory { // mkdir doesn't follow a dangling link
 		return fmt.Errorf("%s links to the missing directory %s; mount or create it", path, target)
 	}
 	if err := disk.CheckWritable(path); err != nil {

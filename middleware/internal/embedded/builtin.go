@@ -55,7 +55,8 @@ func builtinDefinedIn(file, function string) builtin {
 	case "middleware/filesystem/filesystem.go":
 		return builtinFilesystem
 	case "middleware/cache/cache.go":
-		if !strings.HasSuffix(function, "/cache.New.func1") { // the no-op that a negative Expiration selects
+		isDisabled := strings.HasSuffix(function, "/cache.New.func1") // the no-op that New returns for a negative Expiration
+		if !isDisabled {
 			return builtinCache
 		}
 	case "middleware/idempotency/idempotency.go":

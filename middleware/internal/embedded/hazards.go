@@ -59,8 +59,8 @@ func newResponseStore(kind builtin, in *hostRoute, index int) *responseStore {
 	return &responseStore{hazard: &hazard{text: text}, kind: kind, in: in, index: index}
 }
 
-// possibleStores returns the response stores that the skip middleware at the given position may wrap.
-func possibleStores(in *hostRoute, index int) (stores []*responseStore) {
+// unconfirmedStores returns the response stores that the skip middleware at the given position may wrap.
+func unconfirmedStores(in *hostRoute, index int) (stores []*responseStore) {
 	for _, kind := range []builtin{builtinCache, builtinIdempotency} {
 		store := newResponseStore(kind, in, index)
 		store.isUnconfirmed = true
@@ -86,7 +86,7 @@ func (l *layout) findHazards(routes []*hostRoute) {
 			case kind.storesResponses():
 				stores = append(stores, newResponseStore(kind, r, i))
 			case kind == builtinSkip:
-				stores = append(stores, possibleStores(r, i)...)
+				stores = append(stores, unconfirmedStores(r, i)...)
 			case kind.servesFiles() && !checksPaths:
 				l.markOpenFiles(r, kind)
 			}

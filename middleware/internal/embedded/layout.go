@@ -28,7 +28,7 @@ type hostRoute struct {
 
 	hasOnlyGuards bool // true if the route passes on every request that it admits
 
-	stores    []*responseStore // the middleware in this route or an earlier one that stores responses
+	stores    []*responseStore // the middleware in this route or an earlier one that may store responses
 	openFiles *hazard          // nil unless a later file server is a way around a guard in this route
 }
 
