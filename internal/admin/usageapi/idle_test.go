@@ -33,7 +33,7 @@ projects: {%s: {name: idle, plan: pro}, %s: {name: busy, plan: pro}, %s: {name: 
 	past := func(context.Context, time.Time, time.Time) (*policy.Policy, []uuid.UUID, error) {
 		return p, []uuid.UUID{busy, registered}, nil
 	}
-	h := New(readerFunc(read), func() *policy.Policy { return p }, past)
+	h := New(Source{readerFunc(read), func() *policy.Policy { return p }, past})
 
 	for query, want := range map[string][]uuid.UUID{
 		"month=2020-11":                  {busy, idle, registered},

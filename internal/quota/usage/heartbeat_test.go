@@ -158,7 +158,7 @@ func TestGaps_AreMergedBeyondLimit(t *testing.T) {
 	in := lists.InMemory()
 	for day := range maxGaps + 2 {
 		from := newYear.AddDate(0, 0, day)
-		if err := (gap{Cause: causeLost, From: from, Until: from}).store(t.Context(), in); err != nil {
+		if err := (Gap{Cause: causeLost, From: from, Until: from}).store(t.Context(), in); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -121,7 +121,7 @@ func (f *usageFlags) declare(flags *pflag.FlagSet) {
 	f.admin = adminclient.AddFlags(flags)
 	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array")
 	flags.BoolVar(&f.asCSV, "csv", false, "print CSV")
-	flags.BoolVar(&f.allowIncomplete, "allow-incomplete", false, "exit with 0 even if the bill has a warning")
+	flags.BoolVar(&f.allowIncomplete, "allow-incomplete", false, "exit with 0 even if the bill warns that usage was lost")
 	flags.BoolVar(&f.strict, "strict", false, "exit with 1 if the time range may be missing usage, hasn't ended, or was widened to whole hours or days")
 }
 

@@ -38,10 +38,16 @@ func (f usageFlags) hasEnded() bool {
 	return !f.requested.Until.IsZero() && !f.requested.Until.After(f.startedAt)
 }
 
+// isCutShort reports whether the requested period has ended here, but not by the clock of the gateway that responded.
+func (f usageFlags) isCutShort(header http.Header) bool {
+	_, until := coveredPeriod(header)
+	return f.hasEnded() && until.Before(f.requested.Until.Truncate(time.Second))
+}
+
 // caveats returns the reasons why a response may undercount usage.
 func (f usageFlags) caveats(header http.Header) []string {
 	caveats := header.Values(usageapi.HeaderIncomplete)
-	if _, until := coveredPeriod(header); f.hasEnded() && until.Before(f.requested.Until.Truncate(time.Second)) {
+	if f.isCutShort(header) {
 		caveats = append(caveats, "By the gateway's clock, the period hasn't ended yet.")
 	}
 	return caveats
@@ -66,15 +72,23 @@ func (f usageFlags) checkExact(header http.Header) error {
 // fetchSettled fetches the usage rows. If the period just ended, it retries until every gateway has flushed its usage
 // or settlingTime has passed. This matters for billing cron jobs that run at midnight.
 func (f usageFlags) fetchSettled(ctx context.Context, fetch func(*[]usageapi.Row) (http.Header, error)) ([]usageapi.Row, http.Header, error) {
+	isBill := f.requested.Month != ""
 	until := f.requested.Until
 	endsOnTheHour := usage.Hour.At(until).Start().Equal(until) // any other end time is rounded up, so its hour isn't over yet
 
 	for {
 		var rows []usageapi.Row
 		header, err := fetch(&rows)
+		if err == nil && isBill && f.isCutShort(header) {
+			err = fmt.Errorf("the month %s hasn't ended by the gateway's clock; try again later", f.requested.Month)
+		}
 
 		isSettling := f.hasEnded() && endsOnTheHour && time.Since(until) < settlingTime
-		if err != nil || !isSettling || len(f.caveats(header)) == 0 {
+		mayImprove := len(f.caveats(header)) > 0
+		if err != nil {
+			mayImprove = isBill // a gateway refuses a bill until the others have flushed
+		}
+		if !isSettling || !mayImprove {
 			return rows, header, err
 		}
 		if !wait.Sleep(ctx, settlingPause) {

@@ -33,7 +33,6 @@ func TestUsageCommand_FailsOnlyForAnIncompleteBill(t *testing.T) {
 		"--month 2020-10":                    nil,
 		"--month 2020-11":                    cli.ExitCode(1),
 		"--month 2020-11 --allow-incomplete": nil,
-		"--month 2020-12":                    cli.ExitCode(1), // by the gateway's clock, it hasn't ended
 		"--since 2020-11":                    nil,
 	} {
 		var stdout, stderr bytes.Buffer
@@ -44,6 +43,12 @@ func TestUsageCommand_FailsOnlyForAnIncompleteBill(t *testing.T) {
 		if strings.Contains(args, "2020-11") && !strings.Contains(stderr.String(), "warning: A gateway has crashed.") {
 			t.Errorf("usage %s printed %q, want the warning", args, &stderr)
 		}
+	}
+
+	var stdout bytes.Buffer
+	early := strings.Fields("usage --month 2020-12 --allow-incomplete --admin " + admin.URL)
+	if err := app.Run(t.Context(), cli.Env{Stdout: &stdout, Stderr: io.Discard}, early); err == nil || stdout.Len() > 0 {
+		t.Errorf("a month that hasn't ended by the gateway's clock: got the error %v and the output %q, want only an error", err, &stdout)
 	}
 
 	admin.Close()
@@ -111,11 +116,12 @@ func TestUsageCommand_WaitsForAPeriodThatHasJustEnded(t *testing.T) {
 		args          string
 		start         time.Duration // all times are relative to the end of December
 		written       time.Duration // when the last gateway writes its December usage
+		isRefused     bool          // true if the gateway responds with an error until then, instead of a warning
 		clockLag      time.Duration // how far the gateway's clock is behind
 		wantEnd       time.Duration
 		wantsWarnings bool
 	}{
-		"a bill at midnight":         {args: "--month last", written: 5 * time.Second, wantEnd: 6 * time.Second},
+		"a bill at midnight":         {args: "--month last", written: 5 * time.Second, isRefused: true, wantEnd: 6 * time.Second},
 		"a span at midnight":         {args: "--since 1999-12-15 --until 2000-01-01", written: 5 * time.Second, wantEnd: 6 * time.Second},
 		"a gateway's clock lags":     {args: "--month last", clockLag: 3 * time.Second, wantEnd: 4 * time.Second},
 		"a warning that persists":    {args: "--month last", written: never, wantEnd: settlingTime, wantsWarnings: true},
@@ -133,6 +139,9 @@ func TestUsageCommand_WaitsForAPeriodThatHasJustEnded(t *testing.T) {
 			_, header, err := f.fetchSettled(t.Context(), func(*[]usageapi.Row) (http.Header, error) {
 				header := http.Header{usageapi.HeaderUntil: {time.Now().Add(-c.clockLag).Format(time.RFC3339)}}
 				if time.Since(midnight) < c.written {
+					if c.isRefused {
+						return nil, errors.New("the bill isn't complete yet")
+					}
 					header.Set(usageapi.HeaderIncomplete, "A gateway hasn't written its usage yet.")
 				}
 				return header, nil

@@ -1,0 +1,74 @@
+package usageapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/quota/usage"
+)
+
+func TestBill_FailsOnlyIfARetryCanCureIt(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		gap           string // its cause
+		registryError error
+		wantError     string
+	}{
+		{name: "unreadable registry", registryError: errors.New("the registry can't be read"), wantError: "the registry can't be read"},
+		{name: "gateway that is a few seconds behind", gap: "late", wantError: "Gateway g1 has written its usage only up to"},
+		{name: "gateway that can't write", gap: "failing", wantError: "still buffered"},
+		{name: "gateway that may come back", gap: "silent", wantError: "can't reach the store"},
+		{name: "failover", gap: "lower", wantError: "may still restore it"},
+		{name: "crash", gap: "ended"},
+		{name: "first month", gap: "began"},
+		{name: "interrupted copy", gap: "unfinished"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			var result usage.Result
+			if c.gap != "" {
+				result.Gaps = []usage.Gap{{Cause: c.gap, Gateway: "g1"}}
+			}
+			source := Source{
+				Usage:  readerFunc(func(usage.Query) usage.Result { return result }),
+				Policy: func() *policy.Policy { return nil },
+				Past: func(context.Context, time.Time, time.Time) (*policy.Policy, []uuid.UUID, error) {
+					return nil, nil, c.registryError
+				},
+			}
+
+			for _, month := range []string{"2020-11", "this"} {
+				bill, err := source.Bill(t.Context(), month)
+				r := get(t, New(source), "month="+month)
+				switch {
+				case c.wantError == "" && (err != nil || len(bill.Gaps) != 1 || r.Code != http.StatusOK):
+					t.Errorf("month %s: got the gaps %v, the error %v and status %d, want a bill with one gap", month, bill.Gaps, err, r.Code)
+				case c.wantError != "" && (err == nil || r.Code != http.StatusServiceUnavailable || !strings.Contains(r.Body.String(), c.wantError)):
+					t.Errorf("month %s: got the error %v and the response %d %s, want 503 with %q", month, err, r.Code, r.Body, c.wantError)
+				}
+			}
+
+			if r := get(t, New(source), "since=2020-11&until=2020-12"); r.Code != http.StatusOK {
+				t.Errorf("a report that isn't a bill: got %d %s, want 200", r.Code, r.Body)
+			}
+		})
+	}
+}
+
+func TestBill_RefusesAMonthThatHasNotEnded(t *testing.T) {
+	source := Source{Usage: readerFunc(func(usage.Query) usage.Result { return usage.Result{} }), Policy: func() *policy.Policy { return nil }}
+
+	current := time.Now().UTC().Format(monthLayout)
+	if _, err := source.Bill(t.Context(), current); err == nil || errors.Is(err, ErrInvalidMonth) {
+		t.Errorf("bill for %s: got the error %v, want one that allows a retry", current, err)
+	}
+	if _, err := source.Bill(t.Context(), "November"); !errors.Is(err, ErrInvalidMonth) {
+		t.Errorf("bill for November: got the error %v, want ErrInvalidMonth", err)
+	}
+}
