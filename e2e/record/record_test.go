@@ -106,6 +106,7 @@ func record(t *testing.T, program string, s store) files {
 	r.g.Kill()
 	r.files["audit.jsonl"] = r.g.Stdout.String()
 	s.save(r)
+	r.findStampKey()
 
 	// A gateway counts as crashed after 70 seconds without a heartbeat.
 	time.Sleep(75 * time.Second)

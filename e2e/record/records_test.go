@@ -3,6 +3,7 @@ package record
 import (
 	"encoding/json"
 	"net/http"
+	"regexp"
 	"time"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
@@ -32,6 +33,19 @@ func (r *recording) listRecords() {
 	for _, list := range []string{"jobs", "gateways", "keys"} {
 		r.records[list] = r.adminRows("/" + list)
 	}
+}
+
+var stampKeyRow = regexp.MustCompile(`\{"key":"([A-Z2-7]{26})"\}`)
+
+// findStampKey records the key that signs stamps. No endpoint shows it, so it comes from the saved data.
+func (r *recording) findStampKey() {
+	for _, content := range r.files {
+		if row := stampKeyRow.FindStringSubmatch(content); row != nil {
+			r.records["stamp_key"] = row[1]
+			return
+		}
+	}
+	r.t.Fatalf("searching the saved data for the key that signs stamps: got nothing, want a match for %s", stampKeyRow)
 }
 
 // listGaps records the second gateway's warnings about missing usage.
