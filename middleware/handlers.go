@@ -31,6 +31,10 @@ func (f AdmittedFunc) withRecord(c *fiber.Ctx, r *request.Record) {
 // RenderRefusals lets render write the refusals of Protect and the guards. Call it before either.
 func (p *RequestPath) RenderRefusals(render RenderFunc) { p.embedded.RenderRefusals(render) }
 
+// OnFirstRequest sets a function to call when an app's first request reaches Handler or a guard. It must not block, and
+// may be called again. Set it before creating either.
+func (p *RequestPath) OnFirstRequest(f func()) { p.embedded.OnFirstRequest(f) }
+
 // Handler returns middleware that serves the lock and registry endpoints and passes other requests to the next handler.
 func (p *RequestPath) Handler() fiber.Handler { return p.embedded.Handler() }
 

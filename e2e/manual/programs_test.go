@@ -94,7 +94,8 @@ type fragment struct {
 
 type fragments []fragment
 
-// readFragments returns the Go code in all pages for users. The README's program has a test of its own.
+// readFragments returns the Go code in all pages for users. The complete apps in the README and in embedding.md have
+// tests of their own.
 func readFragments(t *testing.T) *fragments {
 	var all fragments
 	err := fs.WalkDir(os.DirFS(harness.RepoPath("docs")), ".", func(page string, _ fs.DirEntry, err error) error {
@@ -104,6 +105,9 @@ func readFragments(t *testing.T) *fragments {
 
 		path := harness.RepoPath("docs/" + page)
 		for _, code := range fixture.CodeBlocks(t, path, "go") {
+			if page == "embedding.md" && strings.HasPrefix(code, "package main") {
+				continue
+			}
 			before, _, _ := strings.Cut(harness.ReadFile(t, path), code)
 			all = append(all, fragment{page: page, line: strings.Count(before, "\n") + 1, code: code})
 		}

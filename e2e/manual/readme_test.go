@@ -83,22 +83,20 @@ func TestReadme_PolicyQuotaAndAuditExample(t *testing.T) {
 	})
 }
 
-func TestReadme_MiddlewareServesAFirstLock(t *testing.T) {
+func TestEmbedding_FirstAppServesALockAndARoute(t *testing.T) {
 	t.Parallel()
-	redis := harness.StartRedis(t)
-	local := strings.NewReplacer("127.0.0.1:3000", redistest.FreeAddr(t), "127.0.0.1:6379", redis.Addr)
+	section := guideSection(t, "embedding.md", "Your first app")
+	local := strings.NewReplacer("127.0.0.1:3000", redistest.FreeAddr(t))
 
-	source := local.Replace(fixture.CodeBlocks(t, readmeSection(t, "Use it as middleware"), "go")[0])
+	source := local.Replace(fixture.CodeBlocks(t, section, "go")[0])
 	app := filepath.Join(t.TempDir(), "app")
 	if err := harness.Build(harness.RepoPath("."), harness.WriteFile(t, "main.go", source), app); err != nil {
 		t.Fatal(err)
 	}
 
-	script := local.Replace(commandsOf(t, guideSection(t, "embedding.md", "Your first lock")))
-	script = strings.Replace(script, "go build -o app", fmt.Sprintf("ln -s %q app", app), 1)
-	if got := harness.RunShell(t, script); !fixture.ContainsAll(got, []string{"I hold the lock\n", "Hello"}) {
-		t.Errorf("the commands printed\n%s\nwant the output of the locked command and the guarded route", got)
-	}
+	policy := harness.WriteFile(t, "policy.yaml", fixture.CodeBlocks(t, section, "yaml")[0])
+	script := strings.Replace(local.Replace(commandsOf(t, section)), "go build -o app", fmt.Sprintf("ln -s %q %q .", app, policy), 1)
+	wantShownOutput(t, harness.RunShell(t, script, "GATEWAY_STORE_TIMEOUT=20s"), section)
 }
 
 func readmeSection(t *testing.T, title string) string {

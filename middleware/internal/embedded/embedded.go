@@ -49,6 +49,7 @@ type hostState struct {
 
 	hasGuard       atomic.Bool // true once a guard has been created, wherever the host puts it
 	apps           appWatchers
+	onFirstRequest func()        // may be nil
 	rewriteWarning wait.LastTime // throttles warnAboutRewrite
 }
 
@@ -59,10 +60,16 @@ func New(observer server.Observer, locks lockapi.Locks, settings configs.Setting
 
 	e := Handlers{Observer: observer, Locks: locks, shared: shared}
 	shared.apps.newOnChange = func(app *fiber.App) func(*layout) {
+		if shared.onFirstRequest != nil {
+			shared.onFirstRequest()
+		}
 		return func(l *layout) { e.warnAboutSetup(app, l) }
 	}
 	return e
 }
+
+// OnFirstRequest sets a function to call when a request comes from an app that the handlers haven't seen yet.
+func (e Handlers) OnFirstRequest(f func()) { e.shared.onFirstRequest = f }
 
 func (e Handlers) log() *slog.Logger { return cmp.Or(e.Observer.Logger, slog.Default()) }
 

@@ -7,12 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -31,13 +34,6 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-func openFromEnvironment(opened **gateway.Gateway) error {
-	// fragment: embedding.md stores.FromSettings
-
-	*opened = g
-	return err
-}
-
 type database struct{ saved chan int64 }
 
 func (db database) Save(_ uuid.UUID, _ []byte, fencingToken int64) error {
@@ -55,6 +51,7 @@ func requireOperator(c *fiber.Ctx) error {
 func hello(c *fiber.Ctx) error { return c.SendString("Hello") }
 
 func addReport(app *fiber.App, g *gateway.Gateway, db database) {
+	g.Protect(app)
 	// fragment: embedding.md db.Save
 }
 
@@ -97,8 +94,8 @@ func startApp(t *testing.T, add func(*fiber.App, *gateway.Gateway, database)) em
 	t.Setenv("GATEWAY_STORE", "bolt://"+filepath.Join(t.TempDir(), "locks.db"))
 	t.Setenv("GATEWAY_STORE_TIMEOUT", "20s") // a busy machine may need more than the default
 
-	var g *gateway.Gateway
-	must(t, openFromEnvironment(&g))
+	g, err := gateway.New(gateway.Config{Env: os.Environ(), Stores: stores.FromSettings})
+	must(t, err)
 	t.Cleanup(func() { must(t, g.Close()) })
 
 	app := fiber.New(fiber.Config{DisableStartupMessage: true})
@@ -123,6 +120,7 @@ func (a embeddingApp) wantStatus(want int, method, path string, header http.Head
 	request, err := http.NewRequestWithContext(a.t.Context(), method, a.url+path, nil)
 	must(a.t, err)
 	request.Header = header
+	request.Host = header.Get("Host")
 	request.Close = true
 
 	response, err := http.DefaultClient.Do(request)
@@ -176,9 +174,10 @@ func TestEmbedding_ReportRequiresTheLock(t *testing.T) {
 }
 
 func TestEmbedding_ConsoleIsBehindTheAppsLogin(t *testing.T) {
+	t.Setenv("GATEWAY_ADMIN_HOSTS", "app.example.com")
 	a := startApp(t, addRoutes)
-	a.wantStatus(http.StatusOK, http.MethodGet, "/console/", http.Header{"X-Operator": {"ada"}})
-	a.wantStatus(http.StatusForbidden, http.MethodGet, "/console/", nil)
+	a.wantStatus(http.StatusOK, http.MethodGet, "/console/", http.Header{"Host": {"app.example.com"}, "X-Operator": {"ada"}})
+	a.wantStatus(http.StatusForbidden, http.MethodGet, "/console/", http.Header{"Host": {"app.example.com"}})
 }
 
 type user struct {
@@ -186,28 +185,21 @@ type user struct {
 	ID      string
 }
 
-// newShop returns an app with the page's login, checkout and error handler. It runs the page's job twice.
-func newShop(t *testing.T, checkout, report func(context.Context, *locks.Lease) error) *fiber.App {
+// newShop returns an app with the page's login, checkout and error handler.
+func newShop(t *testing.T, checkout func(context.Context, *locks.Lease) error) *fiber.App {
 	writePolicy(t)
-	secret, project := rand.Text()+rand.Text(), uuid.New()
+	project := uuid.New()
 	findUser := func(name, password string) (user, bool) { return user{project, name}, password == "engine" }
 
-	config := gateway.Config{Secret: secret, PolicyFile: "policy.yaml"}
+	config := gateway.Config{PolicyFile: "policy.yaml"}
 	// fragment: embedding.md config.ErrorHandler
 	g, app := gatewaytest.New(t, config), fiber.New()
 	g.Protect(app)
 
-	// fragment: embedding.md auth.Mint
+	// fragment: embedding.md g.Sign
 
 	// fragment: embedding.md own.WithLock
 
-	for _, wantRan := range []bool{true, false} {
-		// fragment: embedding.md own.Every
-
-		if err != nil || run.Ran != wantRan {
-			t.Errorf("the job: got %+v and %v, want Ran to be %v", run, err, wantRan)
-		}
-	}
 	return app
 }
 
@@ -217,7 +209,7 @@ func TestEmbedding_UserLogsInAndChecksOut(t *testing.T) {
 		held = append(held, lease.Key())
 		return nil
 	}
-	app := newShop(t, work, work)
+	app := newShop(t, work)
 
 	post := func(want int, path, form string, header http.Header) []byte {
 		t.Helper()
@@ -242,7 +234,32 @@ func TestEmbedding_UserLogsInAndChecksOut(t *testing.T) {
 	var session struct{ Token string }
 	must(t, json.Unmarshal(post(http.StatusOK, "/login", "name=ada&password=engine", http.Header{}), &session))
 	post(http.StatusOK, "/checkout", "", bearer(session.Token))
-	if len(held) != 2 || held[0] != "nightly-report" || !strings.HasPrefix(held[1], "cart:") {
-		t.Errorf("got work under the locks %q, want the job and a cart", held)
+	if len(held) != 1 || !strings.HasPrefix(held[0], "cart:") {
+		t.Errorf("got work under the locks %q, want a cart", held)
+	}
+}
+
+// fragment: embedding.md func schedule
+
+func TestEmbedding_TwoSchedulesRunTheJobOnce(t *testing.T) {
+	own := gatewaytest.New(t, gateway.Config{}).Locks(uuid.New())
+	stopping, stop := context.WithCancel(t.Context())
+
+	var runs atomic.Int64
+	var instances sync.WaitGroup
+	for range 2 {
+		instances.Go(func() {
+			schedule(stopping, own, 10*time.Second, func(ctx context.Context, _ *locks.Lease) error {
+				time.Sleep(100 * time.Millisecond) // lets the other instance's timer fire too
+				runs.Add(1)
+				stop()
+				return ctx.Err()
+			})
+		})
+	}
+	instances.Wait()
+
+	if got := runs.Load(); got != 1 {
+		t.Errorf("a job during which both instances stopped ran %d times, want 1", got)
 	}
 }
