@@ -53,7 +53,7 @@ func (d *draft) checkName(id uuid.UUID, name string) error {
 		return nil
 	}
 	if spelling.Fold(name) == "" {
-		return refuse(Invalid, "The name has only invisible characters; choose another.")
+		return refuseField(Invalid, "name", "The name has only invisible characters; choose another.")
 	}
 
 	isTaken := slices.ContainsFunc(d.names.with(name), func(other uuid.UUID) bool { return other != id })
@@ -61,7 +61,7 @@ func (d *draft) checkName(id uuid.UUID, name string) error {
 		return listed != id && d.projects[listed] == nil // a registered project's name in the file is ignored
 	})
 	if isTaken || isTakenInFile {
-		return refuse(Conflict, "Another project has this name, or one that differs only in letter case, spaces or invisible characters. "+
+		return refuseField(Conflict, "name", "Another project has this name, or one that differs only in letter case, spaces or invisible characters. "+
 			"Choose another name.")
 	}
 	return nil

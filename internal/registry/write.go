@@ -112,24 +112,29 @@ func (r *Registry) lastChange() changes.Position {
 	return r.state.last
 }
 
-// attempt calls decide and tries once to append the result. last is the change that it tried to append after.
-func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draft) error) (last changes.Position, err error) {
+// fillDraft calls decide with the current state. It returns the changes, and the receipt of the change that they follow.
+func (r *Registry) fillDraft(decide func(*draft) error) ([]changes.Change, Receipt, error) {
 	d := draft{file: r.fileView()}
 	d.file.named() // compute the cached value before taking the mutex
 
 	r.mu.RLock()
+	defer r.mu.RUnlock()
 	d.state = r.state
-	last = d.last
-	before := d.receipt()
-	err = decide(&d)
-	r.mu.RUnlock()
+	err := decide(&d)
+	return d.changes, d.receipt(), err
+}
+
+// attempt calls decide and tries once to append the result. last is the change that it tried to append after.
+func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draft) error) (last changes.Position, err error) {
+	drafted, before, err := r.fillDraft(decide)
+	last = changes.Position{Number: before.Number, Stamp: before.Stamp}
 	if err != nil {
 		return last, err
 	}
 
 	now := time.Now().UTC().Truncate(time.Millisecond)
-	for i := range d.changes {
-		change := &d.changes[i]
+	for i := range drafted {
+		change := &drafted[i]
 		change.Position = changes.Position{Number: last.Number + int64(i) + 1, Stamp: uuid.New()}
 		change.Time = now
 		change.RequestID = author.RequestID
@@ -138,15 +143,15 @@ func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draf
 
 	limited, cancel := context.WithTimeout(ctx, r.config.Timeout)
 	defer cancel()
-	err = r.storage.Append(limited, last, d.changes)
+	err = r.storage.Append(limited, last, drafted)
 	if !errors.Is(err, changes.ErrBehind) && ctx.Err() == nil {
 		r.recordWrite(err)
 	}
-	if err != nil || len(d.changes) == 0 {
+	if err != nil || len(drafted) == 0 {
 		return last, err
 	}
 
-	final := d.changes[len(d.changes)-1]
+	final := drafted[len(drafted)-1]
 	r.remember(Receipt{Number: final.Number, Stamp: final.Stamp, Time: final.Time}, before)
 
 	// Ignore a failed read, because the change is already committed. This gateway will pick it up on a later read, as

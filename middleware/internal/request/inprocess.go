@@ -8,7 +8,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// InProcess is the connection of a lock request from the gateway's own process. It takes the place of a credential,
+// InProcess is the connection of a lock or registry request from the gateway's own process. It takes the place of a credential,
 // because no listener can produce one.
 type InProcess struct {
 	net.Conn // nil: nothing is read or written

@@ -32,6 +32,7 @@ type Problem struct {
 	Holder      string `json:"holder,omitempty"`       // lock_held: who holds the lock
 	AcquiredAt  string `json:"acquired_at,omitempty"`  // lock_held: when the holder acquired the lock
 	Outcome     string `json:"outcome,omitempty"`      // lock_service_unavailable: not_applied or unknown
+	Field       string `json:"field,omitempty"`        // registry calls: the input at fault
 
 	RetryAfter int64  `json:"-"` // Retry-After header, in seconds; omitted if 0
 	Allow      string `json:"-"` // method_not_allowed: the Allow header

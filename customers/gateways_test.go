@@ -1,0 +1,149 @@
+package customers_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/customers"
+)
+
+// reply is a canned response. The zero value drops the connection instead.
+type reply struct {
+	status int
+	body   string
+}
+
+var (
+	emptyList    = reply{http.StatusOK, `{"projects": [], "next_cursor": ""}`}
+	bareNotFound = reply{http.StatusNotFound, `{"error": "Not found.", "code": "not_found"}`}
+	notApplied   = reply{http.StatusServiceUnavailable, `{"error": "No.", "code": "lock_service_unavailable", "outcome": "not_applied"}`}
+)
+
+// fakeGateway has one reply for the project list and one for all other calls.
+type fakeGateway struct {
+	url string
+
+	mu           sync.Mutex
+	list, others reply
+	methods      []string
+}
+
+func startFake(t *testing.T, list, others reply) *fakeGateway {
+	g := &fakeGateway{list: list, others: others}
+	server := httptest.NewServer(g)
+	t.Cleanup(server.Close)
+	g.url = server.URL
+	return g
+}
+
+func (g *fakeGateway) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.methods = append(g.methods, r.Method)
+
+	reply := g.others
+	if r.URL.Path == "/registry/projects" {
+		reply = g.list
+	}
+	if reply.status == 0 {
+		panic(http.ErrAbortHandler)
+	}
+	w.WriteHeader(reply.status)
+	fmt.Fprint(w, reply.body)
+}
+
+func (g *fakeGateway) failWith(r reply) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.list = r
+	g.others = r
+}
+
+func (g *fakeGateway) wantCalls(t *testing.T, want ...string) {
+	t.Helper()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !slices.Equal(g.methods, want) {
+		t.Errorf("the gateway received %v, want %v", g.methods, want)
+	}
+}
+
+func clientOf(t *testing.T, urls ...string) *customers.Client {
+	t.Helper()
+	c, err := customers.New(strings.Join(urls, ","), "sk-manager")
+	must(t, err)
+	t.Cleanup(c.HTTPClient.CloseIdleConnections)
+	return c
+}
+
+func TestClient_DoesNotMistakeAnOldGatewayForAMissingCustomer(t *testing.T) {
+	t.Parallel()
+	c := clientOf(t, startFake(t, emptyList, bareNotFound).url)
+	ctx, id := t.Context(), uuid.New()
+
+	for call, err := range map[string]error{
+		"Quota":     errorOf(c.Quota(ctx, id)),
+		"BillSoFar": errorOf(c.BillSoFar(ctx)),
+		"Requests":  errorOf(c.Requests(ctx, id, "abc")),
+		"CheckAdd":  c.CheckAdd(ctx, id),
+	} {
+		wantKind(t, call, err, customers.ErrUnavailable)
+		if !errors.Is(err, errors.ErrUnsupported) {
+			t.Errorf("%s returned %v, want errors.ErrUnsupported", call, err)
+		}
+	}
+	wantKind(t, "Get", errorOf(c.Get(ctx, id)), customers.ErrNotFound)
+}
+
+func TestClient_DetectsAMissingRegistry(t *testing.T) {
+	t.Parallel()
+	for name, upstream := range map[string]reply{"404": bareNotFound, "200": {http.StatusOK, `{"ok": true}`}} {
+		t.Run(name, func(t *testing.T) {
+			g := startFake(t, upstream, upstream)
+			c := clientOf(t, g.url)
+			wantKind(t, "Remove", errorOf(c.Remove(t.Context(), uuid.New())), customers.ErrNoRegistry)
+			g.wantCalls(t, "GET")
+
+			wantKind(t, "Get", errorOf(c.Get(t.Context(), uuid.New())), customers.ErrNoRegistry)
+			wantKind(t, "Quota", errorOf(c.Quota(t.Context(), uuid.New())), customers.ErrNoRegistry)
+		})
+	}
+}
+
+func TestClient_RepeatsOnlyHarmlessWritesAfterAnUnknownOutcome(t *testing.T) {
+	t.Parallel()
+	g := startFake(t, emptyList, reply{})
+	c := clientOf(t, g.url)
+
+	wantKind(t, "IssueKey", errorOf(c.IssueKey(t.Context(), uuid.New(), customers.KeyOptions{})), customers.ErrUnknownOutcome)
+	wantKind(t, "Add", errorOf(c.Add(t.Context(), uuid.New())), customers.ErrUnknownOutcome)
+	g.wantCalls(t, "GET", "POST", "GET", "PUT", "GET", "PUT")
+}
+
+func TestClient_LeavesAGatewayThatFailsWrites(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, "{}", withManagers())
+	failing := startFake(t, emptyList, notApplied)
+	c := s.clientAt(deadURL(t)+","+failing.url+","+s.serve(), "registry.manage")
+	must(t, c.Check(t.Context()))
+	failing.failWith(notApplied)
+
+	wantKind(t, "the first Add", errorOf(c.Add(t.Context(), uuid.New())), customers.ErrUnavailable)
+	must(t, errorOf(c.Add(t.Context(), uuid.New())))
+	failing.wantCalls(t, "GET", "PUT", "GET")
+}
+
+func TestClient_HasOneKindOfErrorForSeveralGateways(t *testing.T) {
+	t.Parallel()
+	noRegistry := startFake(t, bareNotFound, bareNotFound).url
+	wantKind(t, "Check with one gateway down", clientOf(t, noRegistry, deadURL(t)).Check(t.Context()), customers.ErrUnavailable)
+	wantKind(t, "Check without any registry", clientOf(t, noRegistry, startFake(t, bareNotFound, bareNotFound).url).Check(t.Context()), customers.ErrNoRegistry)
+}

@@ -1,0 +1,32 @@
+package customers
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+)
+
+// Requests returns the audit events of a project's requests that have a request id, X-Request-Id or trace id. It
+// returns the latest 1,000 at most, oldest first. Another project's request gets the same [ErrNotFound] as one that
+// the audit history doesn't have.
+func (c *Client) Requests(ctx context.Context, project uuid.UUID, id string) ([]audit.Event, error) {
+	if err := checkURLText("request id", id); err != nil {
+		return nil, err
+	}
+
+	type response struct {
+		Project uuid.UUID     `json:"project_id"`
+		Events  []audit.Event `json:"events"`
+	}
+	r := call{method: http.MethodGet, path: projectPath(project) + "/requests?id=" + url.QueryEscape(id), isReport: true, isSince030: true}
+	got, err := fetch(ctx, c, r, func(got *response) bool { return got.Project == project && got.Events != nil })
+
+	if err == nil && len(got.Events) == 0 {
+		return nil, notFound("the audit history has no request with this id in this project")
+	}
+	return got.Events, err
+}

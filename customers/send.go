@@ -1,0 +1,182 @@
+package customers
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"time"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/protocol"
+)
+
+// Limits for one attempt.
+const (
+	callTimeout = 30 * time.Second
+	maxResponse = 16 << 20 // bytes; a page holds 1,000 entries of up to about 4 KiB each
+
+	reportTimeout = time.Minute // the gateway allows 45 seconds for a bill
+	maxReport     = 512 << 20   // bytes; a bill has a line for each of up to a million customers
+)
+
+// send sends a call to the gateway at base and decodes the response.
+func (c *Client) send(ctx context.Context, base string, r call) error {
+	response, body, err := c.exchange(ctx, base, r)
+	if err != nil {
+		return err
+	}
+
+	if response.StatusCode != http.StatusOK && response.StatusCode != http.StatusCreated {
+		return c.refusal(ctx, base, r, response, body)
+	}
+	if !r.accept(body) {
+		return fmt.Errorf("status %d, but %w", response.StatusCode, ErrNoRegistry)
+	}
+	return nil
+}
+
+// exchange sends a call and reads the response's body.
+func (c *Client) exchange(ctx context.Context, base string, r call) (*http.Response, []byte, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, nil, unavailable(err)
+	}
+
+	timeout, maxBody := callTimeout, maxResponse
+	if r.isReport {
+		timeout, maxBody = reportTimeout, maxReport
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+
+	request, err := c.newRequest(ctx, base, r)
+	if err != nil {
+		return nil, nil, kindError{err, ErrInvalid}
+	}
+
+	client := *c.HTTPClient
+	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	response, err := client.Do(request)
+	switch failedDial := dialErrorIn(err); {
+	case failedDial != nil:
+		return nil, nil, unavailable(fmt.Errorf("can't reach the gateway: %w", failedDial))
+	case errors.Is(err, locks.ErrClosed): // from the client of Gateway.Customers
+		return nil, nil, unavailable(errors.New("the gateway is closed"))
+	case err != nil:
+		return nil, nil, r.failed(fmt.Errorf("no response from %s: %w", request.URL.Host, mask.HTTPError(err, context.Canceled)))
+	}
+	defer response.Body.Close() //nolint:errcheck // only read
+
+	body, err := io.ReadAll(io.LimitReader(response.Body, int64(maxBody)+1))
+	switch {
+	case err != nil:
+		return nil, nil, r.failed(fmt.Errorf("incomplete response from %s: %w", request.URL.Host, mask.HTTPError(err, context.Canceled)))
+	case len(body) > maxBody:
+		return nil, nil, r.failed(fmt.Errorf("the response from %s is larger than %d MiB", request.URL.Host, maxBody>>20))
+	}
+	return response, body, nil
+}
+
+// dialErrorIn returns the failure to connect that caused err, or nil if there is none.
+func dialErrorIn(err error) error {
+	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" {
+		return failed
+	}
+	return nil
+}
+
+// newRequest serializes a call. That copies its strings, which matters in an app, because Fiber reuses theirs.
+func (c *Client) newRequest(ctx context.Context, base string, r call) (*http.Request, error) {
+	var body []byte
+	if r.body != nil {
+		var err error
+		if body, err = json.Marshal(r.body); err != nil {
+			return nil, err
+		}
+	}
+
+	request, err := http.NewRequestWithContext(ctx, r.method, base+"/registry"+r.path, bytes.NewReader(body))
+	if err != nil {
+		return nil, mask.HTTPError(err)
+	}
+	request.Header.Set("Authorization", "Bearer "+c.key)
+	if r.body != nil {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	return request, nil
+}
+
+// failed classifies the error of a call that may have reached the registry.
+func (r call) failed(err error) error {
+	if r.isWrite {
+		return fmt.Errorf("%w; %w", err, ErrUnknownOutcome)
+	}
+	return unavailable(err)
+}
+
+// kinds classifies the registry's error codes.
+var kinds = map[string]error{
+	protocol.CodeInvalidRequest:  ErrInvalid,
+	protocol.CodePayloadTooLarge: ErrInvalid,
+	protocol.CodeHeadersTooLarge: ErrInvalid,
+	protocol.CodeNotFound:        ErrNotFound,
+	protocol.CodeConflict:        ErrConflict,
+	protocol.CodeNoRegistry:      ErrNoRegistry,
+}
+
+// refusal converts an unsuccessful response to an error.
+func (c *Client) refusal(ctx context.Context, base string, r call, response *http.Response, body []byte) error {
+	var decoded struct{ Error, Code, Field, Outcome string }
+	_ = json.Unmarshal(body, &decoded) // a load balancer or upstream may not respond with JSON
+
+	status := response.StatusCode
+	err := &Error{
+		Status: status, Code: decoded.Code, Field: decoded.Field, Message: cmp.Or(decoded.Error, http.StatusText(status)),
+		RequestID: response.Header.Get(protocol.HeaderRequestID),
+	}
+
+	// A registry never returns 404 for the project list and never reports an upstream error. Either one means that the
+	// request didn't reach a registry.
+	isListMissing := status == http.StatusNotFound && strings.HasPrefix(r.path, "/projects?") && err.Code != protocol.CodeNoRegistry
+	isFromUpstream := err.Code == protocol.CodeUpstream || err.Code == protocol.CodeUpstreamTimeout
+	switch {
+	case isListMissing || isFromUpstream:
+		return fmt.Errorf("status %d, so %w", status, ErrNoRegistry)
+	case status >= http.StatusInternalServerError && !r.isWrite && ctx.Err() != nil: // an in-memory read was cut short
+		return unavailable(ctx.Err())
+	case status >= http.StatusInternalServerError && decoded.Outcome == "not_applied":
+		return unavailable(err)
+	case status >= http.StatusInternalServerError:
+		return r.failed(err)
+	case err.Code == "":
+		return fmt.Errorf("status %d, and %w", status, ErrNoRegistry)
+	case err.Code == protocol.CodeNotFound && err.Field == "":
+		return c.explainBareNotFound(ctx, base, r, err)
+	case kinds[err.Code] != nil:
+		return kindError{err, kinds[err.Code]}
+	}
+	return err
+}
+
+var errOldGateway = kindError{errors.New("the gateway is too old for this call; upgrade it to 0.30.0 or later"), errors.ErrUnsupported}
+
+// explainBareNotFound classifies a 404 that doesn't say which input wasn't found, as a registry's does. It must not
+// pass for a missing customer unless that is certain.
+func (c *Client) explainBareNotFound(ctx context.Context, base string, r call, response *Error) error {
+	if err := c.send(ctx, base, checkCall()); err != nil {
+		return err
+	}
+
+	// There is a registry, so the gateway runs 0.29.0. Delete these two cases once that release needn't be supported.
+	if r.isSince030 {
+		return unavailable(errOldGateway)
+	}
+	return kindError{response, ErrNotFound}
+}

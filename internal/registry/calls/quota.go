@@ -1,0 +1,105 @@
+package calls
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/project-locks/gateway/internal/policy/limitdef"
+	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/registry"
+)
+
+// allowance is the state of one daily or monthly quota.
+type allowance struct {
+	Limit     *int64    `json:"limit"` // nil if there is none
+	Used      int64     `json:"used"`
+	Remaining *int64    `json:"remaining"` // nil if there is no limit
+	ResetsAt  time.Time `json:"resets_at"`
+}
+
+var errNotServed = &registry.Refusal{
+	Reason: registry.NotFound, Field: "project_id",
+	Text: "The project was removed, or it's unknown and the policy denies unlisted projects. Check the id.",
+}
+
+// showQuota returns the daily and monthly quotas of any project that the gateway serves, registered or not. A suspended
+// project has them too, because its owner may still need to see them.
+func (c *call) showQuota() (any, error) {
+	current := c.Policy()
+	project := current.Project(c.project)
+	if project.Removed || (project.Denied && !project.Listed()) {
+		return nil, errNotServed
+	}
+
+	used, result, err := c.readUsage(project.BillingDay)
+	if err != nil {
+		return nil, &UnavailableError{err}
+	}
+
+	quotas := map[string]*allowance{
+		limitdef.RequestsPerDay:   {Used: used.Today, ResetsAt: used.dayEndsAt},
+		limitdef.RequestsPerMonth: {Used: used.ThisMonth, ResetsAt: used.MonthEndsAt},
+		limitdef.CreditsPerDay:    {Used: used.CreditsToday, ResetsAt: used.dayEndsAt},
+		limitdef.CreditsPerMonth:  {Used: used.CreditsThisMonth, ResetsAt: used.MonthEndsAt},
+	}
+	members := map[string]any{"project_id": c.project, "plan": project.Plan}
+	for _, limit := range current.Explain(c.project) {
+		if quota := quotas[limit.Field]; quota != nil {
+			quota.setLimit(limit.Field, limit.Value)
+			members[limit.Field] = quota
+		}
+	}
+	return withWarnings(members, result.CaveatsSinceBegan()), nil
+}
+
+// setLimit applies a limit's value from a policy.Explanation.
+func (a *allowance) setLimit(field, value string) {
+	limit, err := strconv.ParseInt(value, 10, 64)
+	if isUnlimited := err != nil || limitdef.Of(field).IsLiftedBy(limit); !isUnlimited {
+		a.Limit = &limit
+		a.Remaining = new(max(0, limit-a.Used))
+	}
+}
+
+// projectUsage holds the forwarded requests and credits that count against a project's daily and monthly quotas.
+type projectUsage struct {
+	Today     int64 `json:"today"`
+	ThisMonth int64 `json:"this_month"`
+
+	CreditsToday     int64     `json:"credits_today"`
+	CreditsThisMonth int64     `json:"credits_this_month"`
+	MonthEndsAt      time.Time `json:"month_ends_at"` // the project's next billing day
+
+	dayEndsAt time.Time
+}
+
+// readUsage returns the project's usage, along with the result that it was added up from.
+func (c *call) readUsage(billingDay int) (*projectUsage, usage.Result, error) {
+	if c.Usage == nil {
+		return nil, usage.Result{}, errors.New("the gateway doesn't track usage")
+	}
+
+	ctx, cancel := context.WithTimeout(c.ctx, 2*c.StoreTimeout) // allow time for the meter to flush its totals and then read
+	defer cancel()
+
+	now := time.Now()
+	month := usage.BillingMonth(billingDay, now)
+	result, err := c.Usage.Read(ctx, usage.Query{Project: c.project, Since: month.Start, By: usage.ByDay})
+	if err != nil {
+		return nil, usage.Result{}, err
+	}
+
+	today := usage.Day.At(now)
+	used := &projectUsage{MonthEndsAt: month.End, dayEndsAt: today.End()}
+	for _, row := range result.Rows {
+		used.ThisMonth += row.Requests
+		used.CreditsThisMonth += row.Credits
+		if row.Time.Equal(today.Start()) {
+			used.Today += row.Requests
+			used.CreditsToday += row.Credits
+		}
+	}
+	return used, result, nil
+}
