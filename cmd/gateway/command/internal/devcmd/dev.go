@@ -120,7 +120,7 @@ func printQuickStart(env cli.Env, g servecmd.Server, data string) {
 	// Create two API keys. The console displays shownKey to any visitor, so it must not grant registry access. The
 	// other key does grant it, and goes in the private env file.
 	shownKey, shownErr := devKey(g.Settings, "*")
-	key, err := devKey(g.Settings, "*", calls.Permission)
+	key, err := devKey(g.Settings, "*", calls.Permission, calls.ReportsPermission)
 
 	program, _ := os.Executable()
 	script := devEnv{url: public, admin: localAddress(g.AdminListener), key: key, programFolder: filepath.Dir(program), programName: "gateway"}

@@ -2,6 +2,10 @@ package keycmd
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -77,12 +81,53 @@ func TestKeyImport_AppliesRevocationsBeforeChangesThatFail(t *testing.T) {
 	_, s := clitest.StartRegistry(t, app, nil)
 	s.WithKeyFile("project,key,permissions", "acme,$1,locks.manage").Succeeds("key import -")
 
-	file := func(plan string) clitest.Terminal {
-		return s.WithKeyFile("project,key,plan,revoked", "globex,$2,"+plan+",f", "acme,$1,,t")
-	}
-	file("gold").Fails("key import -", "stopped after 1 of 3 changes", "line 2:", `no plan "gold"`)
+	file := s.WithKeyFile("project,key,plan,revoked", "globex,$2,pro,f", "acme,$1,,t")
+	refusing(t, file, "PUT /", http.StatusConflict, "conflict").Fails("key import -", "stopped after 1 of 3 changes", "line 2:", "409")
 	s.With("LOCKS_KEY", clitest.OldKey+"1").Fails("locks", "401")
-	file("pro").Succeeds("key import -", "projects: 1 to create keys: 1 to adopt, 0 to change, 0 to end")
+	file.Succeeds("key import -", "projects: 1 to create keys: 1 to adopt, 0 to change, 0 to end")
+}
+
+// refusing returns a terminal whose gateway refuses the requests that match a ServeMux pattern.
+func refusing(t *testing.T, s clitest.Terminal, pattern string, status int, code string) clitest.Terminal {
+	t.Helper()
+	gateway, err := url.Parse(s.Environ["LOCKS_URL"])
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	mux := http.NewServeMux()
+	mux.Handle("/", httputil.NewSingleHostReverseProxy(gateway))
+	mux.HandleFunc(pattern, func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(status)
+		fmt.Fprintf(w, `{"error": "No.", "code": %q}`, code)
+	})
+
+	server := httptest.NewServer(mux)
+	t.Cleanup(server.Close)
+	return s.With("LOCKS_URL", server.URL)
+}
+
+func TestKeyImport_ChecksNewProjectsBeforeAnyChange(t *testing.T) {
+	inFile := uuid.NewString()
+	policy := clitest.WritePolicy(t, "{unlisted_projects: allow, plans: {free: {requests_per_day: 5}}, projects: {"+inFile+": {name: initech}}}")
+	_, s := clitest.StartRegistry(t, app, map[string]string{"GATEWAY_POLICY_FILE": policy})
+	file := s.WithKeyFile("project,key,plan", "acme,$1,free", "globex,$2,", "hooli,$3,gold", "initech,$4,free", inFile+",$5,free")
+
+	for _, command := range []string{"key import --dry-run -", "key import -"} {
+		file.FailsWithout("gold", command, "nothing was changed", "bad lines: 4",
+			"line 3: the project would have no daily or monthly quota", "line 4: the gateway's policy file doesn't have this row's plan",
+			"line 5: Another project has this name", "line 6: The gateway's policy file refers to this project")
+	}
+	s.Succeeds("project changes", "No changes found")
+}
+
+func TestKeyImport_SaysThatAnOldGatewayCannotCheckProjects(t *testing.T) {
+	_, s := clitest.StartRegistry(t, app, nil)
+	old := refusing(t, s, "POST /registry/projects/{id}/check", http.StatusNotFound, "not_found").WithKeyFile("project,key", "acme,$1")
+
+	old.Succeeds("key import --dry-run -", "too old to check new projects")
+	s.Succeeds("project changes", "No changes found")
+	old.Succeeds("key import -", "complete")
 }
 
 func TestKeyImport_EmptyRoleDoesNotPromoteAnAnonKey(t *testing.T) {

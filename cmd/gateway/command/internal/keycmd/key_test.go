@@ -95,7 +95,7 @@ func TestKeyCreate_DescribesTheNewKey(t *testing.T) {
 	for args, want := range map[string]string{
 		"--project shop --id k1": `Created a service-role key with the id "k1" for project shop (` + cli.ExampleProject +
 			"). It has the permission locks.manage. It never expires.",
-		"--project shop --permissions *":                         "It has all permissions except registry.manage.",
+		"--project shop --permissions *":                         "It has all permissions except registry.manage and registry.reports.",
 		"--project shop --expires 12m":                           "It expires in 12 minutes, at 20",
 		"--project shop --expires 2w":                            "It expires in 14 days",
 		"--project shop --expires 2999-01-01":                    "at 2999-01-01 00:00:00 UTC.",
