@@ -41,12 +41,12 @@ func (a *apiCheck) registry(t *testing.T) {
 	}
 
 	for _, name := range []string{
-		"createProject", "changeProject", "getProject", "listProjects", "expireKey", "revokeKey", "listKeys", "removeProject", "listChanges",
-		"acceptLosses",
+		"checkProject", "createProject", "getBill", "changeProject", "getProject", "getQuota", "findRequests", "listProjects",
+		"expireKey", "revokeKey", "listKeys", "removeProject", "listChanges", "acceptLosses",
 	} {
 		a.send(manager, name, calls[name], 200)
 	}
-	for _, name := range []string{"changeProject", "getProject", "issueKey", "expireKey", "revokeKey", "listKeys"} {
+	for _, name := range []string{"changeProject", "getProject", "getQuota", "issueKey", "expireKey", "revokeKey", "listKeys"} {
 		a.send(manager, name, calls[name], 404)
 	}
 	a.send(manager, "removeProject", fixture.RegistryCalls(uuid.NewString(), "")["removeProject"], 404)
@@ -54,7 +54,7 @@ func (a *apiCheck) registry(t *testing.T) {
 
 func (a *apiCheck) registryErrors(t *testing.T) {
 	database := pgtest.Start(t)
-	g, manager := fixture.StartShopGateway(t, harness.Settings{"GATEWAY_REGISTRY": database.URL()})
+	g, manager := fixture.StartShopGateway(t, harness.Settings{"GATEWAY_REGISTRY": database.URL(), "GATEWAY_AUDIT_HISTORY": database.URL()})
 	calls := fixture.RegistryCalls(g.Settings["GATEWAY_REGISTRY_MANAGERS"], "key_0123456789abcdef")
 
 	timeouts := harness.Together(t)
@@ -68,7 +68,8 @@ func (a *apiCheck) registryErrors(t *testing.T) {
 		a.send(g.ClientWith(t, ""), name, r, 401)
 		a.send(g.Client(t, uuid.New()), name, r, 403)
 		a.send(manager, name, harness.Request{Method: http.MethodOptions, Path: r.Path}, 405)
-		if strings.HasPrefix(r.Path, "/registry/projects/") { // these calls target the manager's own project
+		isForAnyProject := name == "getQuota" || name == "findRequests"
+		if strings.HasPrefix(r.Path, "/registry/projects/") && !isForAnyProject { // these calls target the manager's own project
 			a.send(manager, name, r, 409)
 		}
 		if r.Body != "" {
