@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -12,10 +13,15 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
+	"github.com/project-locks/gateway/ratelimit"
 )
 
 func doNothing(context.Context, *locks.Lease) error { return nil }
@@ -166,6 +172,32 @@ func TestLocks_CanceledWaiterLeavesTheQueue(t *testing.T) {
 
 	must(t, client.ReleaseDetached(t.Context(), holder))
 	must(t, client.WithLock(t.Context(), "job", doNothing, locks.Wait(0)))
+}
+
+// frozenStore doesn't respond until it's thawed.
+type frozenStore struct {
+	store.Store
+	thawed chan struct{}
+}
+
+func (s frozenStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+	<-s.thawed
+	return s.Store.Decide(ctx, charge, command)
+}
+
+func TestLocks_WaitEndsWhileTheStoreIsFrozen(t *testing.T) {
+	t.Parallel()
+	thawed := make(chan struct{})
+	defer close(thawed)
+	s := newSiteWith(t, "unlisted_projects: allow", gateway.Config{Store: func(options store.Options) (store.Store, error) {
+		opened, err := boltstore.At(filepath.Join(t.TempDir(), "locks.db"))(options)
+		return frozenStore{opened, thawed}, err
+	}})
+
+	result := inBackground(func() error { return s.Locks(s.Project).WithLock(t.Context(), "job", doNothing, locks.Wait(0)) })
+	if err := testkit.Receive(t, result, "WithLock with Wait(0) to return"); err == nil || !strings.Contains(err.Error(), "timed out") {
+		t.Errorf("WithLock with Wait(0): got %v, want a timeout", err)
+	}
 }
 
 func TestLocks_WaitOutlastsServe(t *testing.T) {
