@@ -5,15 +5,21 @@ from __future__ import annotations
 import functools
 import inspect
 import math
+import sys
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from typing import Any, TypeVar, cast
 
 from .acquisition import Acquisition
 from .arguments import deferred_work, duration, is_deferred
+from .gateways import log
 from .lease import Lease
 
 Function = TypeVar("Function", bound=Callable[..., Any])
+
+# The blocks that have been entered but not exited. Without this reference, garbage collection would release a lock while
+# the program still relies on it, and a stuck lock is safer than two owners.
+open_blocks: set[AbstractContextManager[Lease]] = set()
 
 
 def hold(key: str, ttl: float = 30, wait: float = math.inf) -> Hold:
@@ -21,6 +27,8 @@ def hold(key: str, ttl: float = 30, wait: float = math.inf) -> Hold:
 
     Raises NotAcquired if the lock isn't acquired within `wait` seconds or if waiting would deadlock. Raises LockLost if
     the lease ends before the block does.
+
+    A block that has been entered holds its lock until it's exited or the process ends, even if it's garbage collected.
 
     Waiting is treated as a deadlock if the lock is held by:
 
@@ -49,15 +57,26 @@ class Hold:
         self.wait = wait
         self.block = new_block(key, ttl, wait)
         self.was_entered = False
+        self.lease: Lease | None = None  # set while the block is open
 
     def __enter__(self) -> Lease:
         if self.was_entered:
             raise RuntimeError(f"{self.key}: what hold returns works for only one block: call hold again for each block")
         self.was_entered = True
-        return self.block.__enter__()
+
+        self.lease = self.block.__enter__()
+        open_blocks.add(self.block)
+        return self.lease
 
     def __exit__(self, *exception: Any) -> None:
+        self.lease = None
+        open_blocks.discard(self.block)
         self.block.__exit__(*exception)
+
+    def __del__(self) -> None:
+        if self.lease and not sys.is_finalizing() and not self.lease.is_inherited() and self.lease.left() > 0:
+            log.warning("%s: the block was discarded without being exited, so this process holds the lock until it ends. "
+                        "Use a with statement, or keep what hold returns and exit it later", self.key)
 
     def __call__(self, work: Function) -> Function:
         if inspect.iscoroutinefunction(work) or inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
@@ -76,12 +95,7 @@ class Hold:
 
 @contextmanager
 def new_block(key: str, ttl: float, wait: float) -> Iterator[Lease]:
-    """Holds a lock for one block. If the block is discarded without being exited, Python closes the generator, which
-    releases the lock.
-
-    This isn't a method of Hold because that would create a reference cycle. A discarded block would then keep renewing
-    its lease until the next garbage collection.
-    """
+    """Holds a lock for one block."""
     lease = Lease(key, ttl)
     with Acquisition(lease, wait).held():
         yield lease

@@ -13,6 +13,7 @@ import traceback
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
 from datetime import timedelta
 from decimal import Decimal
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -20,12 +21,13 @@ from typing import Any
 from unittest import mock
 
 import project_locks as locks
-from project_locks import dialer
+from project_locks import block, dialer
 from project_locks.acquisition import Acquisition
 from project_locks.clock import wall_offset
 from project_locks.endpoint import Endpoint, Request
 from project_locks.gateways import Gateways, current_of, log
 from project_locks.job import Turn
+from project_locks.lease import held_leases
 from project_locks.response import MAX_BODY, Response
 
 
@@ -166,21 +168,46 @@ class Calls(WithServer):
             list(pool.map(check, range(threads)))
         self.assertIn(methods.count("PATCH"), range(1, threads // 2), f"renewals after {threads} threads called check()")
 
-    def test_canceled_task_releases_its_lock_without_garbage_collection(self) -> None:
-        gc.disable()
-        self.addCleanup(gc.enable)
+    def assert_held_after_collection(self, enter: Callable[[], object]) -> None:
+        """Checks that a block which `enter` enters and discards keeps its lock, with one warning."""
+        with self.assertLogs("locks") as logs:
+            enter()
+            gc.collect()
+        self.addCleanup(lambda: block.open_blocks.pop().__exit__(None, None, None))
+
+        self.assertEqual([lease.left() > 0 for lease in held_leases], [True], "whether each lease is still held")
+        self.assertEqual(len(logs.output), 1, logs.output)
+        self.assertIn("import: the block was discarded without being exited", logs.output[0])
+
+    def test_discarded_block_keeps_its_lock(self) -> None:
+        self.assert_held_after_collection(lambda: locks.hold("import").__enter__())
+
+    def test_exit_stack_in_a_discarded_cycle_keeps_its_lock(self) -> None:
+        def enter() -> None:
+            cycle: list[Any] = [ExitStack()]
+            cycle.append(cycle)
+            cycle[0].enter_context(locks.hold("import"))
+
+        self.assert_held_after_collection(enter)
+
+    def test_exited_or_unused_block_is_collected_silently(self) -> None:
+        with mock.patch.object(log, "warning") as warning:
+            locks.hold("import")
+            with locks.hold("import"):
+                pass
+            gc.collect()
+        warning.assert_not_called()
+
+    def test_canceled_task_keeps_the_lock_that_its_thread_acquires(self) -> None:
         asked, may_grant = threading.Event(), threading.Event()
-        methods = []
 
         def send(_: Endpoint, request: Request) -> Response:
-            methods.append(request.method)
             asked.set()
             may_grant.wait()
             return Response(201, "", {"fencing_token": 7}, ok=True)
 
         async def enter() -> None:
-            block = locks.hold("import", ttl=300)
-            await asyncio.to_thread(block.__enter__)
+            await asyncio.to_thread(locks.hold("import", ttl=300).__enter__)
 
         async def cancel_while_waiting() -> None:
             task = asyncio.create_task(enter())
@@ -190,8 +217,7 @@ class Calls(WithServer):
             may_grant.set()
 
         self.patch(mock.patch.object(Endpoint, "send", send))
-        asyncio.run(cancel_while_waiting())  # also waits for the to_thread worker to finish
-        self.assertEqual(methods, ["POST", "DELETE"])
+        self.assert_held_after_collection(lambda: asyncio.run(cancel_while_waiting()))  # run() waits for the thread
 
     def test_ttl_may_be_a_whole_float(self) -> None:
         with locks.hold("import", ttl=30.0):
