@@ -59,12 +59,14 @@ type suite struct {
 		Text, Error string
 		URLs        []string
 	}
+	Files  []struct{ Name, Bytes, Key string }
+	Values []struct{ Name, Text, Key string }
 }
 
 // readSuite combines the files of the conformance suite.
 func readSuite(t *testing.T) (all suite) {
 	var scenarios []scenario
-	for _, name := range []string{"scenarios.json", "gateways.json"} {
+	for _, name := range []string{"scenarios.json", "gateways.json", "keys.json"} {
 		all.Scenarios = nil
 		text, err := os.ReadFile("../conformance/" + name)
 		if err := cmp.Or(err, json.Unmarshal(text, &all)); err != nil {

@@ -74,6 +74,9 @@ func isPermanent(err error) bool {
 	return e.Status < 500
 }
 
+// isRefusal reports whether a gateway refused a request for a reason that needs human attention.
+func isRefusal(err error) bool { return isFromGateway(err) && isPermanent(err) }
+
 // isKeyRefused reports whether err means that the API key is invalid or lacks a permission.
 func isKeyRefused(err error) bool {
 	e, ok := errors.AsType[*Error](err)

@@ -8,8 +8,6 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
-	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -34,6 +32,15 @@ type gateways struct {
 	isSlow  []atomic.Bool // indexed like urls; a slow gateway always gets the usual timeout
 }
 
+// order returns the gateways' indexes in the order in which a request tries them.
+func (g *gateways) order() (indexes []int) {
+	first := int(g.current.Load())
+	for n := range g.urls {
+		indexes = append(indexes, (first+n)%len(g.urls))
+	}
+	return indexes
+}
+
 // noteSpeed records whether a gateway is slow, given how long it took to serve a request. A gateway counts as slow only
 // if it needed more than failoverTimeout, because the longer timeout delays a failover if the gateway then freezes.
 func (g *gateways) noteSpeed(index int, took, wait time.Duration) {
@@ -45,29 +52,16 @@ func (g *gateways) noteSpeed(index int, took, wait time.Duration) {
 	}
 }
 
-// failure is an attempt that got no usable response from its gateway.
-type failure struct {
-	index int // position of the gateway in the list
-	host  string
-	err   error
-}
-
 // sendToAny sends a request to the current gateway, and then to each of the others until one of them serves it. If none
 // does, it retries the ones that it gave up on early, since they may only be slow.
 func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 	urls := c.gateways.urls
-	first := int(c.gateways.current.Load())
-	var failures []failure
-
-	var order []int
-	for n := range urls {
-		order = append(order, (first+n)%len(urls))
-	}
+	order := c.gateways.order()
+	var failed failures
 
 	for n := 0; n < len(order); n++ {
 		index := order[n]
-		one := *c
-		one.url = urls[index]
+		one := c.at(index)
 
 		var err error
 		var wasCutShort bool
@@ -84,22 +78,25 @@ func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 		if _, ok := errors.AsType[keyError](err); ok {
 			return err
 		}
-		if isServed(err) {
+		if isServed(err) && !isKeyRefused(err) { // only this gateway's secret or policy may be outdated
 			c.gateways.noteSpeed(index, time.Since(sent), attempt.wait)
-			if index != first && c.gateways.current.CompareAndSwap(int64(first), int64(index)) {
-				c.logFailover(ctx, hostOf(one.url), errors.New(describe(failures)))
-			}
-			return withDoubt(err, failures)
+			c.switchGateway(ctx, order[0], index, failed)
+			return failed.withDoubt(err)
 		}
 
-		err = withDoubt(err, failures) // keep the doubt from an earlier failure that this one replaces
-		failures = slices.DeleteFunc(failures, func(f failure) bool { return f.index == index })
-		failures = append(failures, failure{index, hostOf(one.url), err})
+		failed = failed.with(failure{index, hostOf(one.url), err})
 		if ctx.Err() != nil || (r.mayMoveOn != nil && !r.mayMoveOn()) {
 			break
 		}
 	}
-	return withDoubt(unavailableError{failures}, failures)
+	return failed.summary()
+}
+
+// at returns a copy of the client whose sendPrepared calls the gateway at index.
+func (c *Client) at(index int) *Client {
+	one := *c
+	one.url = c.gateways.urls[index]
+	return &one
 }
 
 // sendImpatiently sends a request, but gives up early on a gateway that may be frozen or unreachable. It reports whether
@@ -130,7 +127,7 @@ func (c *Client) sendImpatiently(ctx context.Context, r request, result any) (wa
 	return hasMoreTime && timedOut, err
 }
 
-// isServed reports whether err is nil or a refusal that the other gateways would repeat.
+// isServed reports whether err is nil or a response from a working gateway.
 func isServed(err error) bool {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Status < http.StatusInternalServerError && isFromGateway(err)
@@ -138,7 +135,13 @@ func isServed(err error) bool {
 	return err == nil
 }
 
-func (c *Client) logFailover(ctx context.Context, host string, reason error) {
+// switchGateway makes the gateway that served a request current, unless another request has already switched.
+func (c *Client) switchGateway(ctx context.Context, from, to int, failed failures) {
+	if from == to || !c.gateways.current.CompareAndSwap(int64(from), int64(to)) {
+		return
+	}
+
+	host, reason := hostOf(c.gateways.urls[to]), errors.New(failed.describe())
 	logged, done := context.WithCancel(context.Background())
 	go func() {
 		defer done()
@@ -154,52 +157,4 @@ func (c *Client) logFailover(ctx context.Context, host string, reason error) {
 func hostOf(gateway string) string {
 	u, _ := url.Parse(gateway) // urllist.Parse has checked it
 	return u.Host
-}
-
-// describe lists the failures in the order of the URLs, so that the text doesn't depend on which was tried first.
-func describe(failures []failure) string {
-	var texts []string
-	for _, f := range slices.SortedFunc(slices.Values(failures), func(a, b failure) int { return a.index - b.index }) {
-		text := f.err.Error()
-		if !strings.Contains(text, f.host) {
-			text = f.host + ": " + text
-		}
-		texts = append(texts, text)
-	}
-	return strings.Join(texts, "; ")
-}
-
-// unavailableError means that no gateway served a request.
-type unavailableError struct{ failures []failure }
-
-func (e unavailableError) Error() string { return "no gateway is available: " + describe(e.failures) }
-
-// Unwrap returns the failure that is most likely to be temporary, so that callers give up only if every failure is final.
-func (e unavailableError) Unwrap() error {
-	return slices.MinFunc(e.failures, func(a, b failure) int { return a.severity() - b.severity() }).err
-}
-
-func (f failure) severity() int {
-	switch {
-	case isFromGateway(f.err):
-		return 0
-	case isPermanent(f.err):
-		return 3
-	case isUnknownHost(f.err):
-		return 2
-	}
-	return 1
-}
-
-// doubtError wraps the error of a request that one gateway may have applied, whatever the others said about it.
-type doubtError struct{ error }
-
-func (e doubtError) Unwrap() error { return e.error }
-
-// withDoubt wraps a non-nil err in a doubtError if any of the failed attempts may have had an effect.
-func withDoubt(err error, failures []failure) error {
-	if err != nil && slices.ContainsFunc(failures, func(f failure) bool { return !hadNoEffect(f.err) }) {
-		return doubtError{err}
-	}
-	return err
 }

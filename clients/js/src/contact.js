@@ -2,7 +2,7 @@
 
 import { retryDelay, sleep } from './clock.js'
 import { ResponseError } from './errors.js'
-import { isKeyRefused, isLost, isPermanent } from './failures.js'
+import { besideRefusal, isKeyRefused, isLost, isPermanent } from './failures.js'
 
 /** @import { Failure } from './failures.js' */
 
@@ -36,8 +36,12 @@ export class Contact {
   /**
    * Reports whether it's pointless to retry after this error.
    * @param {Failure} error
+   * @returns {boolean}
    */
   isHopeless(error) {
+    const other = besideRefusal(error)
+    if (other && !this.isHopeless(other)) return false // the unavailable gateway may accept the request
+
     if (isFromGateway(error)) {
       this.reached = true
       const waitsForKey = isKeyRefused(error) && this.#canReport()
@@ -78,7 +82,7 @@ export function isRefusal(error) {
 }
 
 /**
- * Reports whether the error came from a working gateway, in which case the other gateways would return it too.
+ * Reports whether the error came from a working gateway.
  * @param {unknown} error
  */
 export function isAnswer(error) {

@@ -1,7 +1,8 @@
 // @ts-check
 
-import { isAnswer, isFromGateway } from './contact.js'
-import { hadNoEffect, isPermanent, isUnknownHost, markInDoubt, Timeout } from './failures.js'
+import { isAnswer } from './contact.js'
+import { isKeyRefused, Timeout } from './failures.js'
+import { Failures } from './summary.js'
 
 /** @import { Endpoint, Request as BaseRequest } from './endpoint.js' */
 /** @import { Failure } from './failures.js' */
@@ -13,8 +14,6 @@ import { hadNoEffect, isPermanent, isUnknownHost, markInDoubt, Timeout } from '.
 
 /** @typedef {BaseRequest & Timing} Request */
 
-/** @typedef {Map<Endpoint, Failure>} Failures in the order tried */
-
 // changeAfter is how long a gateway has to respond, after the request's wait, while another one is still untried. It
 // exceeds the two seconds that a gateway waits for its store by default.
 export const changeAfter = 3000
@@ -22,7 +21,7 @@ export const changeAfter = 3000
 // changeReleaseAfter is shorter, so that the next gateway is tried within releaseLinger of a cancellation.
 const changeReleaseAfter = 2000
 
-/** Sends each request to the first of several gateways that responds, starting with the one that responded last. */
+/** Sends each request to the first of several gateways that serves it, starting with the one that served the last. */
 export class Failover {
   #endpoints
   #current
@@ -41,6 +40,11 @@ export class Failover {
     return [...this.#endpoints.slice(start), ...this.#endpoints.slice(0, start)]
   }
 
+  /** Returns an empty record of a request's failures. */
+  newFailures() {
+    return new Failures(this.#endpoints)
+  }
+
   /**
    * Tries each gateway, then retries the ones that it gave up on early, since they may only be slow. Pauses and
    * other retries are left to the caller.
@@ -49,16 +53,15 @@ export class Failover {
    */
   async send(request, signal) {
     const order = this.order()
-    /** @type {Failures} */
-    const failures = new Map()
+    const failures = this.newFailures()
 
     for (const [step, endpoint] of order.entries()) {
       const attempt = step > 0 ? { ...request, ...request.refresh?.() } : request
       const isHurried = step < this.#endpoints.length - 1 && !this.#slow.has(endpoint)
       const sent = performance.now()
       const noteAnswer = () => {
-        this.#noteSpeed(endpoint, performance.now() - sent, waitOf(attempt))
-        this.#noteAnswer(endpoint, failures)
+        this.noteSpeed(endpoint, performance.now() - sent, waitOf(attempt))
+        this.switchGateway(order[0], endpoint, failures)
       }
 
       try {
@@ -68,15 +71,15 @@ export class Failover {
       } catch (error) {
         if (signal?.aborted) throw error
         const failure = /** @type {Failure} */ (error)
-        if (isAnswer(failure)) {
+        if (isAnswer(failure) && !isKeyRefused(failure)) { // only this gateway's secret or policy may be outdated
           noteAnswer()
-          throw withDoubt(failure, failures)
+          throw failures.withDoubt(failure)
         }
-        failures.set(endpoint, withDoubt(failure, failures)) // keep the doubt from an earlier failure that this one replaces
+        failures.add(endpoint, failure)
         if (isHurried && failure instanceof Timeout && attempt.timeout > limitOf(attempt)) order.push(endpoint)
       }
     }
-    throw this.#summarize(failures)
+    throw failures.summary()
   }
 
   /**
@@ -86,45 +89,22 @@ export class Failover {
    * @param {number} took
    * @param {number} wait
    */
-  #noteSpeed(endpoint, took, wait) {
+  noteSpeed(endpoint, took, wait) {
     if (took < changeReleaseAfter) this.#slow.delete(endpoint)
     else if (took >= wait + changeAfter) this.#slow.add(endpoint)
   }
 
   /**
-   * Switches to the gateway that responded, unless another request has already switched.
-   * @param {Endpoint} endpoint
+   * Makes the gateway that served a request current, unless another request has already switched.
+   * @param {Endpoint} from
+   * @param {Endpoint} to
    * @param {Failures} failures
    */
-  #noteAnswer(endpoint, failures) {
-    const [first] = failures.keys()
-    if (first !== this.#current || first === endpoint) return
+  switchGateway(from, to, failures) {
+    if (from === to || from !== this.#current) return
 
-    this.#current = endpoint
-    process.emitWarning(`locks: changed to the gateway ${endpoint.host}: ${this.#describe(failures)}`)
-  }
-
-  /**
-   * Returns the failure that is most likely to be temporary, with a message that describes them all. Callers therefore
-   * give up only if every failure is permanent.
-   * @param {Failures} failures
-   */
-  #summarize(failures) {
-    const [best] = [...failures.values()].sort((a, b) => hopelessness(a) - hopelessness(b))
-    const message = `no gateway is available: ${this.#describe(failures)}`
-    best.stack = best.stack?.replace(best.message, () => message) // Node prints the stack, which has a copy of the message
-    best.message = message
-    return withDoubt(best, failures)
-  }
-
-  /** @param {Failures} failures */
-  #describe(failures) {
-    const parts = []
-    for (const endpoint of this.#endpoints) {
-      const message = failures.get(endpoint)?.message
-      if (message) parts.push(message.includes(endpoint.host) ? message : `${endpoint.host}: ${message}`)
-    }
-    return parts.join('; ')
+    this.#current = to
+    process.emitWarning(`locks: changed to the gateway ${to.host}: ${failures.describe()}`)
   }
 }
 
@@ -147,21 +127,4 @@ function limitOf(request) {
 /** @param {Request} request */
 function waitOf(request) {
   return 1000 * Number(request.headers?.Prefer?.replace('wait=', '') ?? 0)
-}
-
-/**
- * Marks the error if one of the gateways that failed may have applied the request.
- * @param {Failure} error
- * @param {Failures} failures
- */
-function withDoubt(error, failures) {
-  if (![...failures.values()].every(hadNoEffect)) markInDoubt(error)
-  return error
-}
-
-/** @param {Failure} failure */
-function hopelessness(failure) {
-  if (isFromGateway(failure)) return 0
-  if (isPermanent(failure)) return 3
-  return isUnknownHost(failure) ? 2 : 1
 }

@@ -50,6 +50,7 @@ class Acquisition:
         self.failures = 0  # consecutive failed requests; lock_held isn't a failure
         self.failed_starts = 0  # failed or slow renewals before the work starts
         self.is_host_known = False
+        self.refused_at = math.inf  # start of the current series of refusals; infinite if the last attempt wasn't refused
 
         # The first request normally doesn't wait, so a wrong URL or a nested call is detected immediately. Jobs skip
         # that extra request because many of them start at the same time and share one quota. With several gateways they
@@ -57,7 +58,14 @@ class Acquisition:
         self.is_waiting = turn is not None and not lease.gateways.are_several() and not self.enclosing_tokens()
 
     def left(self) -> float:
-        return self.wait - (now() - self.started)
+        return min(self.wait - (now() - self.started), self.left_after_refusal())
+
+    def left_after_refusal(self) -> float:
+        """Returns how much longer an unavailable gateway has to come back and accept a key that another one refuses.
+
+        Without a limit, a dead gateway in the list would hide a revoked key forever.
+        """
+        return self.refused_at + LONGEST_REPEAT - now()
 
     def is_too_late(self, period: float) -> bool:
         """Reports whether failed gateways delayed the acquire so much that another run's mark, which lasts `period`, may be gone.
@@ -108,6 +116,7 @@ class Acquisition:
             time.sleep(max(0, self.sent + 1 - now()))  # so that the release doesn't overtake the acquire
             raise
         lease.may_hold = lease.may_hold or not granted.had_no_effect()
+        self.refused_at = min(self.refused_at, now()) if granted.is_refusal() else math.inf
 
         while granted.ok and now() >= lease.renew_at:  # the wait has used up much of the lease
             renewed = self.renew_before_work()
@@ -168,7 +177,7 @@ class Acquisition:
     def raise_if_final(self, response: Response) -> None:
         key = self.lease.key
         is_misspelled = not self.is_host_known and self.wait == math.inf and now() - self.started >= LONGEST_LOOKUP
-        if is_misspelled or self.lease.gateways.is_hopeless(response):
+        if is_misspelled or self.left_after_refusal() <= 0 or self.lease.gateways.is_hopeless(response):
             raise RuntimeError(f"{key}: check the name, the TTL, LOCKS_URL and the key: {response}")
         if response.has_code("lock_held") and self.is_nested():
             raise Nested(key, response)

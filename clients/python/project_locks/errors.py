@@ -9,13 +9,17 @@ class LockLost(Exception):
     """The lease has ended, so the work has to stop."""
 
     request_id = ""  # ID of the failed request, if an error response caused the loss
+    reason = ""  # with several gateways, why each of them failed to renew the lease
 
-    def __init__(self, *args: object, request_id: str = "") -> None:
+    def __init__(self, *args: object, request_id: str = "", reason: str = "") -> None:
         super().__init__(*args)
         self.request_id = request_id
+        self.reason = reason
 
     def __str__(self) -> str:
-        return super().__str__() + (f" (request {self.request_id})" if self.request_id else "")
+        reason = f": {self.reason}" if self.reason else ""
+        request = f" (request {self.request_id})" if self.request_id else ""
+        return super().__str__() + reason + request
 
 
 class NotAcquired(Exception):

@@ -48,48 +48,68 @@ class Gateways:
         self.logged: set[tuple[str, int, bool]] = set()  # kinds of failure logged since the last success
 
     def send(self, build: Callable[[], Request], may_continue: Callable[[], bool] = lambda: True) -> Response:
-        """Tries each gateway until one responds or may_continue returns False.
+        """Tries each gateway until one serves the request or may_continue returns False.
 
-        If none responds, it retries the ones that it gave up on early, since they may only be slow.
+        If none does, it retries the ones that it gave up on early, since they may only be slow.
         It builds the request again for each gateway, because timeouts and some headers depend on the time.
         """
         if not self.are_several():
             return self.send_to(0, build())
 
         count = len(self.endpoints)
-        first = self.current.index
         failures: dict[int, Response] = {}  # by index, in the order tried
-        order = [(first + step) % count for step in range(count)]
+        order = self.order()
         for step, index in enumerate(order):
             if step > 0 and not may_continue():
                 break
 
             request = build()
-            request.headers["X-Volcano-Gateways"] = str(count)  # a gateway with a local store refuses the request
             is_hurried = step < count - 1 and index not in self.current.slow
             response = self.send_to(index, hurried(request) if is_hurried else request)
             if response.is_answer():
                 self.note_speed(index, now() - response.sent, request.wait or 0)
-                self.note_change(first, index, response, failures)
+                self.note_change(order[0], index, response, failures)
                 return replace(response, in_doubt=may_have_had_effect(failures))
 
             failures[index] = replace(response, in_doubt=may_have_had_effect(failures))  # keep the doubt from an earlier failure
             if is_hurried and was_cut_short(request, response):
                 order.append(index)
 
+        return self.summary(failures)
+
+    def order(self) -> list[int]:
+        """Returns the gateways' indexes in the order in which a request tries them."""
+        count = len(self.endpoints)
+        first = self.current.index
+        return [(first + step) % count for step in range(count)]
+
+    def summary(self, failures: dict[int, Response]) -> Response:
+        """Returns one of the failures, with an error that describes them all.
+
+        It's a refusal if there is one, because that needs human intervention. Otherwise it's the failure that is most
+        likely to be temporary.
+        """
+        refusals = [failure for failure in failures.values() if failure.is_refusal()]
+        others = sorted((failure for failure in failures.values() if not failure.is_refusal()), key=hopelessness)
+        problem = "no gateway accepted the request" if refusals else "no gateway is available"
         return replace(
-            min(failures.values(), key=hopelessness),
-            error="no gateway is available: " + self.describe(failures),
+            (refusals or others)[0],
+            error=f"{problem}: {self.describe(failures)}",
             is_summary=True,
             in_doubt=may_have_had_effect(failures),
+            beside_refusal=others[0] if refusals and others else None,
         )
 
     def are_several(self) -> bool:
         return len(self.endpoints) > 1
 
     def send_to(self, index: int, request: Request) -> Response:
+        if self.are_several():
+            request.headers["X-Volcano-Gateways"] = str(len(self.endpoints))  # a gateway with a local store refuses it
+
         response = self.endpoints[index].send(request)
-        self.reached = self.reached or response.from_gateway
+        if response.from_gateway and not response.is_refusal():  # a refusal mustn't make another URL's 404 look temporary
+            self.reached = True
         return response
 
     def note_speed(self, index: int, took: float, wait: float) -> None:
@@ -123,6 +143,8 @@ class Gateways:
 
     def is_hopeless(self, response: Response) -> bool:
         """Reports whether retrying is pointless. Once a URL is confirmed, a proxy's 404 counts as an outage."""
+        if response.beside_refusal:  # an unavailable gateway may still accept the request
+            return self.is_hopeless(response.beside_refusal)
         return response.is_refusal() or (response.is_mistake() and not self.reached)
 
     def log_once(self, response: Response, advice: str = "") -> None:
@@ -158,7 +180,7 @@ def may_have_had_effect(failures: dict[int, Response]) -> bool:
 
 
 def hopelessness(failure: Response) -> int:
-    """Ranks a failure. If every gateway fails, the lowest rank decides whether and when to retry."""
+    """Ranks a failure other than a refusal. If every gateway fails, the lowest rank decides whether to retry."""
     if failure.from_gateway:
         return 0
     if failure.is_mistake():

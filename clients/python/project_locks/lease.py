@@ -18,6 +18,7 @@ from .clock import DAY, now, wall_offset
 from .endpoint import Request
 from .errors import LockLost
 from .gateways import Gateways
+from .overlap import Overlap
 from .response import Response
 
 # Durations are in seconds.
@@ -26,6 +27,8 @@ SHORT_TIMEOUT = 2  # response timeout once the wait or the lease has expired
 LAST_ATTEMPT = 2  # renewals this close to expiry wait for the store instead of failing fast; exceeds the retry delay
 LONGEST_REPEAT = 60  # how long to retry a release or a job's report
 TICK = 0.25  # how often a lease's threads check the clock; one long sleep would miss time spent suspended
+
+Send = Callable[[Callable[[], Request], Callable[[], bool]], Response]  # see Gateways.send
 
 held_leases: set[Lease] = set()  # all leases held by this process
 enclosing_leases: ContextVar[tuple[Lease, ...]] = ContextVar("enclosing_leases", default=())  # some may have ended
@@ -56,6 +59,7 @@ class Lease:
         self.ticked_at = 0.0
         self.tick_was_late = False
         self.failed_request = ""  # request ID of the last renewal that got a gateway error; cleared on success
+        self.overlap = Overlap(self.gateways)  # the renewal thread's next or current renewal; unused with one URL
 
         self.may_hold = False  # true if a release is needed
         self.may_have_released = False
@@ -102,7 +106,7 @@ class Lease:
             raise LockLost(f"{self.key}: the lease belongs to process {self.pid}, so check it there")
         if self.left() <= 0:
             self.ended.set()  # so that a late response can't revive it
-            raise LockLost(self.key, request_id=self.failed_request)
+            raise LockLost(self.key, request_id=self.failed_request, reason=self.overlap.problem)
 
     def left(self) -> float:
         return 0 if self.ended.is_set() else self.ends_at - now()
@@ -133,17 +137,25 @@ class Lease:
 
     def keep(self) -> None:  # rule 4
         while self.left() > 0:
-            if now() >= self.renew_at or self.clock_jumped():
+            if self.clock_jumped():  # only a request sent after the jump can show that the lease has survived it
                 self.renew()
+            elif now() >= self.renew_at or self.overlap.has_verdict():
+                self.renew(self.send_overlapping if self.gateways.are_several() else None)
             self.ended.wait(min(self.renew_at - now(), TICK))
 
-    def renew(self) -> None:  # rule 5
+    def send_overlapping(self, build: Callable[[], Request], may_continue: Callable[[], bool]) -> Response:
+        response = self.overlap.send(build, may_continue)
+        if self.overlap.verdict:
+            self.overlap = Overlap(self.gateways)
+        return response
+
+    def renew(self, send: Send | None = None) -> None:  # rule 5
         # Postpone renew_at so that other threads don't renew at the same time. A mutex wouldn't work, because a starved
         # thread could be stuck holding it.
         self.renew_at = now() + 2 * TICK
         offset = wall_offset()
 
-        response = self.extend(self.renewal, may_continue=lambda: self.left() > 0)
+        response = self.extend(self.renewal, lambda: self.left() > 0, send)
         if self.ended.is_set():  # a release may have overtaken the renewal
             return
 
@@ -171,9 +183,11 @@ class Lease:
         can_try_elsewhere = self.left() > LAST_ATTEMPT and not self.threads_starve()
         return self.request("PATCH", {}, self.timeout, wait=0 if can_try_elsewhere else None)
 
-    def extend(self, build: Callable[[], Request], may_continue: Callable[[], bool] = lambda: True) -> Response:
-        """Acquires or renews the lease. See Gateways.send for the arguments."""
-        response = self.gateways.send(build, may_continue)
+    def extend(
+        self, build: Callable[[], Request], may_continue: Callable[[], bool] = lambda: True, send: Send | None = None
+    ) -> Response:
+        """Acquires or renews the lease. See Gateways.send, the default for `send`, for the other arguments."""
+        response = (send or self.gateways.send)(build, may_continue)
         if response.ok:
             self.fencing_token = response.body["fencing_token"]
             self.failed_request = ""
@@ -219,7 +233,7 @@ class Lease:
             response = send()
             self.gateways.log_once(response)
 
-            waits_for_key = self.report and response.status in (401, 403) and now() < self.ends_at
+            waits_for_key = self.report and response.is_key_refused() and now() < self.ends_at
             is_hopeless = self.gateways.is_hopeless(response) and not waits_for_key
             pause = response.pause(until - now())
             if response.ok or response.status == 409 or is_hopeless or now() + pause > until:

@@ -55,6 +55,7 @@ class Response:
     # These fields are set only with several gateways.
     in_doubt: bool = False  # a gateway that failed may still have applied the request
     is_summary: bool = False  # every gateway failed, and `error` describes each failure
+    beside_refusal: Response | None = None  # another gateway's failure, if only some of the gateways refused
 
     @staticmethod
     def read(method: str, http: HTTPResponse) -> Response:
@@ -105,8 +106,14 @@ class Response:
         return self.body.get("code") == code
 
     def is_answer(self) -> bool:
-        """Reports whether a working gateway responded, in which case the other gateways would respond the same way."""
-        return self.from_gateway and self.status < 500
+        """Reports whether the other gateways would respond the same way.
+
+        That isn't true of a refused key, because only this gateway's secret or policy may be outdated.
+        """
+        return self.from_gateway and self.status < 500 and not self.is_key_refused()
+
+    def is_key_refused(self) -> bool:
+        return self.status in (401, 403)
 
     def is_outage(self) -> bool:
         """Reports whether there was no response or the status indicates a temporary failure."""

@@ -5,10 +5,10 @@ from __future__ import annotations
 import os
 import re
 from dataclasses import dataclass
-from pathlib import Path
 from urllib.parse import urlsplit
 
 DEFAULT_PORTS = {"http": 80, "https": 443}
+MAX_KEY_FILE = 64 << 10  # bytes
 
 
 @dataclass(frozen=True)
@@ -22,8 +22,7 @@ class URL:
 
 def read_urls() -> tuple[URL, ...]:
     """Returns the distinct URLs in LOCKS_URL, in order."""
-    text = re.sub(r"(^|\s)#.*", "", os.environ.get("LOCKS_URL", "").lstrip("\ufeff"))  # env files can leave comments
-    entries = [entry.strip().strip("\"'").strip() for entry in text.split(",")]
+    entries = [unquote(entry) for entry in clean(os.environ.get("LOCKS_URL", "")).split(",")]
     entries = [entry for entry in entries if entry] or [""]
     if any(re.search(r"[\s;]https?://", entry, re.IGNORECASE) for entry in entries):
         raise invalid_url("separate several URLs with commas")
@@ -39,6 +38,15 @@ def read_urls() -> tuple[URL, ...]:
                               "use the same scheme for all, or a change of gateway could expose the key")
         urls.append(url)
     return tuple(dict.fromkeys(urls))
+
+
+def clean(text: str) -> str:
+    """Removes what editors and env files leave around a setting: a byte order mark, comments, spaces and quotes."""
+    return unquote(re.sub(r"(^|\s)#[^\r\n]*", "", text.lstrip("\ufeff")))
+
+
+def unquote(text: str) -> str:
+    return text.strip().strip("\"'").strip()
 
 
 def parse_url(text: str) -> URL | None:
@@ -69,16 +77,45 @@ class Credential:
 
     def __init__(self) -> None:
         self.last = ""
+        self.problem = ""  # why the key couldn't be read
         if not self.read():
-            raise RuntimeError("there is no valid key: set LOCKS_KEY, or LOCKS_KEY_FILE to a file that has only the key")
+            raise RuntimeError(self.problem)
 
     def read(self) -> str:
         """Returns the key, falling back to the last valid one while the key file is being replaced."""
         try:
-            key = os.environ.get("LOCKS_KEY") or Path(os.environ["LOCKS_KEY_FILE"]).read_text()
-        except (KeyError, OSError, UnicodeError):
-            key = ""
-
-        if re.fullmatch(r"[!-~]+", key.strip()):  # validate here: http.client's error would quote the key
-            self.last = key.strip()
+            self.last = read_key()
+        except ValueError as error:  # keep only the message: error trackers would upload the traceback's local variables
+            self.problem = str(error)
         return self.last
+
+
+def read_key() -> str:
+    """Returns the key from the environment. Raises ValueError, without quoting a value, if there is none."""
+    if key := clean(os.environ.get("LOCKS_KEY", "")):
+        return parse_key(key, "LOCKS_KEY")
+    if path := clean(os.environ.get("LOCKS_KEY_FILE", "")):
+        return parse_key(clean(read_key_file(path)), "LOCKS_KEY_FILE")
+    raise ValueError("there is no key: set LOCKS_KEY, or LOCKS_KEY_FILE to a file that contains the key")
+
+
+def read_key_file(path: str) -> str:
+    try:
+        with open(path, "rb") as file:
+            data = file.read(MAX_KEY_FILE + 1)
+    except OSError as error:  # its own message quotes the path, which may be a misplaced key
+        raise ValueError(f"LOCKS_KEY_FILE can't be read: {error.strerror}") from None
+    if len(data) > MAX_KEY_FILE:
+        raise ValueError("LOCKS_KEY_FILE is larger than 64 KiB")
+
+    # Windows PowerShell writes UTF-16. Keys are ASCII, so it's enough to drop the byte order mark and the zero bytes.
+    return re.sub(b"\xff\xfe|\xfe\xff|\0", b"", data).decode(errors="replace")
+
+
+def parse_key(text: str, source: str) -> str:
+    key = re.sub(r"^Bearer +", "", text, flags=re.IGNORECASE)
+    if not key:
+        raise ValueError(f"{source} contains no key")
+    if not re.fullmatch(r"[!-~]+", key):  # validate here: http.client's error would quote the key
+        raise ValueError(f"{source} has to contain only the key: one line of ASCII characters without spaces, like sk-eyJhbGci")
+    return key

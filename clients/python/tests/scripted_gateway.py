@@ -19,6 +19,7 @@ from virtual_time import Clock
 CONFORMANCE = Path(__file__).parents[2] / "conformance"
 SUITE = json.loads((CONFORMANCE / "scenarios.json").read_text())
 LIST_SUITE = json.loads((CONFORMANCE / "gateways.json").read_text())
+KEY_FORMS = json.loads((CONFORMANCE / "keys.json").read_text())
 RESPONSES = {**SUITE["responses"], **LIST_SUITE["responses"]}
 
 # Maps a request's method and its path after /locks/nightly-report to an operation name.

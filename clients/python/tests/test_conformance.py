@@ -20,8 +20,8 @@ from unittest import mock
 import project_locks as locks
 from project_locks.gateways import current_of
 from project_locks.job import Turn
-from project_locks.settings import read_urls
-from scripted_gateway import LIST_SUITE, SUITE, Connection, ScriptedGateway, host_of, is_within
+from project_locks.settings import MAX_KEY_FILE, Credential, read_urls
+from scripted_gateway import KEY_FORMS, LIST_SUITE, SUITE, Connection, ScriptedGateway, host_of, is_within
 from virtual_time import Clock
 
 KEY = "nightly-report"
@@ -259,6 +259,7 @@ class Player(logging.Handler):
             "clock.time": self.clock.time,
             "lease.time": self.clock.time,
             "lease.threading": self.clock.threading,
+            "overlap.threading": self.clock.threading,
             "threads.threading": self.clock.threading,
             "endpoint.HTTPSConnection": functools.partial(Connection, self.gateway),
             "endpoint.tls_context": lambda: None,
@@ -407,6 +408,43 @@ class Conformance(unittest.TestCase):
                     read_urls()
                 self.assertEqual(str(raised.exception), "LOCKS_URL: " + case["error"])
                 self.assertIsNone(raised.exception.__context__, "the parser's error could quote a secret")
+
+    def use_key_file(self) -> Path:
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        path = Path(directory.name) / "key"
+
+        environment = mock.patch.dict(os.environ, LOCKS_KEY="", LOCKS_KEY_FILE=f'"{path}"')  # as an env file may leave it
+        environment.start()
+        self.addCleanup(environment.stop)
+        return path
+
+    def test_key_values(self) -> None:
+        for case in KEY_FORMS["values"]:
+            with self.subTest(case["name"]), mock.patch.dict(os.environ, LOCKS_KEY=case["text"]):
+                self.assertEqual(Credential().read(), case["key"])
+
+    def test_key_files(self) -> None:
+        path = self.use_key_file()
+        for case in KEY_FORMS["files"]:
+            with self.subTest(case["name"]):
+                path.write_text("sk-old")
+                running = Credential()
+
+                path.write_bytes(case["bytes"].encode("latin-1"))
+                self.assertEqual(running.read(), case.get("key", "sk-old"))
+                if "key" in case:
+                    self.assertEqual(Credential().read(), case["key"])
+                else:
+                    self.assertRaisesRegex(RuntimeError, "LOCKS_KEY_FILE", Credential)
+
+    def test_key_file_error_names_the_cause(self) -> None:
+        path = self.use_key_file()
+        self.assertRaisesRegex(RuntimeError, "^LOCKS_KEY_FILE can't be read: No such file or directory$", Credential)
+
+        for content, cause in [("# nothing", "contains no key"), ("a\nb", "one line"), ("k" * (MAX_KEY_FILE + 1), "64 KiB")]:
+            path.write_text(content)
+            self.assertRaisesRegex(RuntimeError, cause, Credential)
 
     def test_guide_lists_unsupported_features(self) -> None:
         guide = (Path(__file__).parents[3] / "docs/python.md").read_text()

@@ -1,10 +1,17 @@
 package lockcmd
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+
+	"golang.org/x/text/encoding/charmap"
 
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
@@ -44,5 +51,48 @@ func TestLocks_UseTheNextGatewayOfAList(t *testing.T) {
 	got := s.Run("locks")
 	if got.Err != nil || !strings.Contains(got.Stdout, "import") || !strings.Contains(got.Stderr, "changed to the gateway") || !strings.Contains(got.Stderr, down) {
 		t.Errorf("gateway locks with %s down: want the lock, and a warning that names that gateway, got\n%s", down, got)
+	}
+}
+
+// keyForms is the clients' shared table of saved keys; clients/conformance/README.md describes it.
+type keyForms struct {
+	Files  []struct{ Name, Bytes, Key string }
+	Values []struct{ Name, Text, Key string }
+}
+
+func TestClientSettings_ReadEveryFormOfASavedKey(t *testing.T) {
+	var forms keyForms
+	text, err := os.ReadFile("../../../../../clients/conformance/keys.json")
+	if err := cmp.Or(err, json.Unmarshal(text, &forms)); err != nil {
+		t.Fatal(err)
+	}
+
+	var sent atomic.Value
+	s := clitest.TerminalAt(t, app, func(w http.ResponseWriter, r *http.Request) {
+		sent.Store(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "))
+		w.WriteHeader(http.StatusBadRequest)
+	})
+	wantKey := func(form, want string) {
+		for _, args := range [][]string{{"locks"}, {"project", "list"}} {
+			sent.Store("")
+			if got := s.Run(args...); sent.Load() != want {
+				t.Errorf("%s: gateway %s sent the key %q, want %q:\n%s", form, args[0], sent.Load(), want, got)
+			}
+		}
+	}
+
+	for _, value := range forms.Values {
+		s.Environ["LOCKS_KEY"] = value.Text
+		wantKey("LOCKS_KEY with "+value.Name, value.Key)
+	}
+
+	s.Environ["LOCKS_KEY"] = ""
+	s.Environ["LOCKS_KEY_FILE"] = filepath.Join(t.TempDir(), "key")
+	for _, file := range forms.Files {
+		content, err := charmap.ISO8859_1.NewEncoder().Bytes([]byte(file.Bytes))
+		if err := cmp.Or(err, os.WriteFile(s.Environ["LOCKS_KEY_FILE"], content, 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		wantKey("the file "+file.Name, file.Key)
 	}
 }

@@ -48,7 +48,7 @@ type scenario struct {
 	Told, Returns         *window
 	Warned                []window
 	Gateways              int
-	Changes               []int
+	Changes, Tried        []int
 
 	stderrTakes float64 // how long each write to stderr blocks, in seconds
 	grace       float64 // --grace, in seconds
@@ -135,6 +135,19 @@ var failoverWithLongestGrace = scenario{
 	},
 }
 
+// slowAndFrozen checks that a frozen second gateway doesn't cost a lock that the slow first one alone would keep.
+var slowAndFrozen = scenario{
+	Name: "keeps its command running if one gateway is slow and the other is frozen, even with the longest grace period", grace: 5,
+	Gateways: 2, TTL: 15, Work: work{Takes: 13}, Result: "ok",
+	Requests: []step{
+		{Send: "acquire", To: 1, Get: "granted"},
+		{Send: "renew", To: 1, At: window{4.5, 5.5}, After: 3.5, Get: "renewed"},
+		{Send: "renew", To: 2, At: window{7.5, 8.5}, Get: "no response"},
+		{Send: "renew", To: 1, At: window{9, 11}, Get: "renewed"},
+		{Send: "release", To: 1, At: window{13, 13}, Get: "released"},
+	},
+}
+
 type suite struct {
 	Responses map[string]response
 	Scenarios []scenario
@@ -151,7 +164,7 @@ func readSuite(t *testing.T, name string) (s suite) {
 func TestConformance(t *testing.T) {
 	suite, several := readSuite(t, "scenarios.json"), readSuite(t, "gateways.json")
 	maps.Copy(suite.Responses, several.Responses)
-	own := []scenario{lateSignal, signalAfterSuccess, signalAfterMark, blockedStderr, failoverWithLongestGrace}
+	own := []scenario{lateSignal, signalAfterSuccess, signalAfterMark, blockedStderr, failoverWithLongestGrace, slowAndFrozen}
 
 	for _, s := range slices.Concat(suite.Scenarios, several.Scenarios, own) {
 		if s.WallClock != nil || s.Work.IgnoresLoss {
@@ -217,6 +230,11 @@ func (p *player) play() {
 	for _, number := range p.Changes {
 		if want := "changed to the gateway " + gatewayHost(number); !r.Quiet && !strings.Contains(said, want) {
 			p.t.Errorf("gateway run: got stderr %q, want it to contain %q", said, want)
+		}
+	}
+	for _, number := range p.Tried {
+		if !strings.Contains(said, gatewayHost(number)) {
+			p.t.Errorf("gateway run: got stderr %q, want it to name %s", said, gatewayHost(number))
 		}
 	}
 	if p.Returns != nil {
