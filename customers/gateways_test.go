@@ -141,6 +141,22 @@ func TestClient_LeavesAGatewayThatFailsWrites(t *testing.T) {
 	failing.wantCalls(t, "GET", "PUT", "GET")
 }
 
+func TestClient_LeavesAGatewayThatRefusesItsKey(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, "{}", withManagers())
+	refusal := reply{http.StatusUnauthorized, `{"error": "No.", "code": "unauthorized"}`}
+	outdated := startFake(t, refusal, refusal)
+
+	c := s.clientAt(outdated.url+","+s.serve(), "registry.manage")
+	must(t, errorOf(c.Add(t.Context(), uuid.New())))
+	outdated.wantCalls(t, "GET")
+
+	err := clientOf(t, outdated.url, deadURL(t)).Check(t.Context())
+	if want := strings.TrimPrefix(outdated.url, "http://") + ": No. (401"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("Check with the other gateway down: got %v, want an error that contains %q", err, want)
+	}
+}
+
 func TestClient_HasOneKindOfErrorForSeveralGateways(t *testing.T) {
 	t.Parallel()
 	noRegistry := startFake(t, bareNotFound, bareNotFound).url
