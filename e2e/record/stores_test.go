@@ -74,7 +74,7 @@ func redisStore(t *testing.T) store {
 	return store{name: "redisstore", url: server.URL(), registryURL: harness.BoltURL(t), hasFutureClock: true, markUsage: markUsage, save: save}
 }
 
-// addTwoReplicas returns once two replicas are ready to confirm, so that the gateway records their state and a lag checkpoint.
+// addTwoReplicas returns once two replicas are ready to confirm, so that the gateway records their state.
 func addTwoReplicas(t *testing.T, primary *redistest.Server) {
 	client := primary.Client(t)
 	must(t, client.ConfigSet(t.Context(), "repl-diskless-sync-delay", "0").Err())

@@ -89,9 +89,9 @@ func (r *replication) warning() string {
 	switch state := r.state(); {
 	case state == oneReplica:
 		return oneReplicaWarning
-	case state.hasSpare() && r.forbidsWait.Load():
+	case state.waits() && r.forbidsWait.Load():
 		return forbiddenWaitWarning
-	case r.excusesLag():
+	case r.isLagging():
 		return laggingWarning
 	}
 	return ""

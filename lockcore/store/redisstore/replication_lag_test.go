@@ -2,7 +2,9 @@ package redisstore
 
 import (
 	"errors"
+	"fmt"
 	"io"
+	"os"
 	"regexp"
 	"strings"
 	"syscall"
@@ -10,39 +12,77 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
+	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// laggingShard is a primary whose two replicas keep reporting but apply nothing, and a store that has noticed.
+const defaultTimeout = 2 * time.Second // of GATEWAY_STORE_TIMEOUT
+
+// laggingShard is a primary whose two replicas keep reporting but fall behind, and a store that uses it.
 type laggingShard struct {
 	primary  *redistest.Server
 	replicas []*redistest.Server
+	link     *relay.Link // between the replicas and the primary
 	store    *redisStore
 	log      *testkit.Log
 	holder   *worker
 }
 
+// startShard returns a shard whose replicas are still in sync. The store has only the permissions that the manual lists.
+func startShard(t *testing.T, timeout time.Duration) laggingShard {
+	t.Helper()
+	l := laggingShard{primary: redistest.Start(t, "--repl-diskless-sync", "no"), log: &testkit.Log{}}
+	l.link = relay.NewLink(t, l.primary.Addr, 0)
+	for range 2 {
+		l.replicas = append(l.replicas, redistest.Start(t, "--replicaof", strings.Replace(l.link.Addr, ":", " ", 1)))
+	}
+
+	l.store = openAt(t, Config{URL: documentedUser(t, l.primary)}, timeout, l.log)
+	untilState(t, l.store, confirming)
+	l.holder = newWorker(uuid.New())
+	testkit.Eventually(t, "the holder gets its lock", func() bool {
+		_, err := l.holder.try(l.store, lockcore.Acquire) // the first replica can cause a pause
+		return err == nil
+	})
+	return l
+}
+
+// documentedUser creates the user that the manual recommends, and returns its URL.
+func documentedUser(t *testing.T, server *redistest.Server) string {
+	t.Helper()
+	manual, err := os.ReadFile("../../../docs/redis.md")
+	must(t, err)
+	do(t, server, "acl set"+regexp.MustCompile(`(?m)^user gateway on .*`).FindString(string(manual))+" +select +client|setname")
+	return "redis://gateway:PASSWORD@" + server.Addr
+}
+
+// startLagging returns a shard whose replicas apply nothing, once the store has noticed.
 func startLagging(t *testing.T) laggingShard {
 	t.Helper()
-	l := laggingShard{primary: redistest.Start(t), log: &testkit.Log{}}
-	l.replicas = []*redistest.Server{startReplica(t, l.primary), startReplica(t, l.primary)}
-	l.store = openAt(t, Config{URL: l.primary.URL()}, timeout, l.log)
-	untilState(t, l.store, confirming)
-	l.holder = newWorker(uuid.New()).acquires(t, l.store)
+	l := startShard(t, timeout)
+	l.pauseReplicas(t)
+	l.untilRenewed(t, checkInterval)
+	return l
+}
 
+func (l laggingShard) pauseReplicas(t *testing.T) {
+	t.Helper()
 	for _, replica := range l.replicas {
 		do(t, replica, "client pause 600000 write")
 	}
+}
+
+// untilRenewed pauses before each renewal, until one succeeds.
+func (l laggingShard) untilRenewed(t *testing.T, pause time.Duration) {
+	t.Helper()
 	testkit.Eventually(t, "a renewal succeeds although the replicas lag", func() bool {
-		time.Sleep(checkInterval)
-		err := decideUnblocked(t, l.store, l.holder.call(lockcore.Renew), l.primary)
-		return err == nil && l.store.replicationAt("").state() == lagging
+		time.Sleep(pause)
+		_, err := l.holder.try(l.store, lockcore.Renew)
+		return err == nil
 	})
-	return l
 }
 
 // until waits, without a lock request, until both replicas' lines in the primary's INFO satisfy reached.
@@ -73,13 +113,51 @@ func TestLaggingReplicas_LocksGoOnWithAWarning(t *testing.T) {
 	newWorker(uuid.New()).acquires(t, l.store)
 
 	required := openAt(t, Config{URL: l.primary.URL(), MinReplicas: 1}, timeout, io.Discard)
-	l.holder.unconfirmed(t, required, lockcore.Renew, l.primary)
+	l.holder.fails(t, required, lockcore.Renew, errUnconfirmed)
 
 	for _, replica := range l.replicas {
 		do(t, replica, "client unpause")
 	}
-	untilState(t, l.store, confirming)
-	wantWarning(t, l.store, "")
+	testkit.Eventually(t, "the warning and the probes end without a request", func() bool {
+		return len(l.store.Warnings()) == 0 && !l.store.replicationAt("").isProbing.Load()
+	})
+}
+
+func TestLaggingReplicas_AreNoticedByAQuietGateway(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	l := startShard(t, defaultTimeout)
+
+	l.link.SetRoundTrip(2 * time.Second)
+	l.untilRenewed(t, 4*time.Second)
+}
+
+// Since Redis 7.2, the WAIT command after a refused request can succeed immediately, because that request wrote nothing.
+func TestLaggingReplicas_AreNoticedBesideRefusedRequests(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	l := startShard(t, defaultTimeout)
+	overQuota := newWorker(uuid.New()).call(lockcore.Acquire)
+	overQuota.Charge.Limit = 1
+
+	l.link.SetRoundTrip(1200 * time.Millisecond)
+	testkit.Eventually(t, "a renewal succeeds although the replicas lag", func() bool {
+		time.Sleep(time.Second)
+		_, _ = l.store.Decide(t.Context(), overQuota.Charge, overQuota.Command)
+		_, err := l.holder.try(l.store, lockcore.Renew)
+		return err == nil
+	})
+}
+
+// A probe has to write even to a full server, and has to wait for longer than this store's timeout.
+func TestLaggingReplicas_AreNoticedOnAFullServerWithAShortTimeout(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	l := startShard(t, minProbeWait)
+
+	do(t, l.primary, "config set maxmemory 1")
+	l.pauseReplicas(t)
+	l.untilRenewed(t, time.Second)
 }
 
 func TestLaggingReplicas_SilenceStopsAnIdleGateway(t *testing.T) {
@@ -89,7 +167,7 @@ func TestLaggingReplicas_SilenceStopsAnIdleGateway(t *testing.T) {
 
 	l.freezeReplicas(t)
 	l.until(t, "neither replica has reported for five seconds", func(replica, _ string) bool { return longSilence.MatchString(replica) })
-	newWorker(uuid.New()).unconfirmed(t, l.store, lockcore.Acquire, l.primary)
+	newWorker(uuid.New()).fails(t, l.store, lockcore.Acquire, errUnconfirmed)
 
 	do(t, l.primary, "client kill type replica") // as Redis does after repl-timeout
 	if err := ping(openAt(t, Config{URL: l.primary.URL()}, timeout, io.Discard)); !errors.Is(err, errUnconfirmed) {
@@ -104,29 +182,33 @@ func TestLaggingReplicas_IdleGatewayWaitsAgainAfterTheyCatchUp(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	l := startLagging(t)
-	testkit.Eventually(t, "the last check is outdated", func() bool { return !l.store.replicationAt("").checked.IsWithin(lagKnownFor) })
 
 	for _, replica := range l.replicas {
 		do(t, replica, "client unpause")
 	}
 	l.until(t, "the replicas have caught up", func(replica, offset string) bool { return strings.Contains(replica, "offset="+offset+",") })
 	l.freezeReplicas(t)
-	newWorker(uuid.New()).unconfirmed(t, l.store, lockcore.Acquire, l.primary)
+	newWorker(uuid.New()).fails(t, l.store, lockcore.Acquire, errUnconfirmed)
 }
 
-// With a long GATEWAY_STORE_TIMEOUT, replicas that are seconds behind still confirm in time.
-func TestLaggingReplicas_AreAwaitedUntilOneWaitFails(t *testing.T) {
+// Only for running beside 0.29.0, whose checkpoint says here that the replicas are lagging.
+func TestLaggingReplicas_CheckpointOf029ExcusesNothingAndEndsWithASilence(t *testing.T) {
 	t.Parallel()
-	for confirmed, wantWait := range map[int64]bool{0: false, 1: true} {
-		var r replication
-		r.update(&confirmation{
-			wait:     &waitCommand{redis.NewIntResult(confirmed, nil)},
-			replicas: &replicaCheck{Cmd: redis.NewCmdResult("lagging a", nil)},
-		})
-		r.checked.Set(time.Now().Add(time.Hour)) // so that the check is recent even on a busy machine
+	l := startShard(t, timeout)
+	client, key := l.primary.Client(t), replicasKey(uuid.Nil)+":lag"
+	id := client.InfoMap(t.Context(), "replication").Item("Replication", "master_replid")
+	must(t, client.Set(t.Context(), key, fmt.Sprint(id, " 999999999 ", time.Now().Unix(), " 2"), 0).Err())
 
-		if waits, warning := r.shouldWait(), r.warning(); waits != wantWait || (warning == "") != wantWait {
-			t.Errorf("after %d replicas confirmed: got shouldWait %t and the warning %q, want %t and a warning otherwise", confirmed, waits, warning, wantWait)
-		}
+	l.pauseReplicas(t)
+	l.holder.unconfirmed(t, l.store, lockcore.Renew, l.primary)
+	l.holder.unconfirmed(t, l.store, lockcore.Renew, l.primary)
+
+	l.freezeReplicas(t)
+	testkit.Eventually(t, "the gateway notices the silence", func() bool {
+		l.holder.unconfirmed(t, l.store, lockcore.Renew, l.primary)
+		return l.store.replicationAt("").state() == silent
+	})
+	if left := client.Get(t.Context(), key).Val(); left != "" {
+		t.Errorf("after a silence: got the checkpoint %q, want none", left)
 	}
 }

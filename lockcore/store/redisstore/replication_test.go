@@ -19,9 +19,9 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// replicasWithInfo is replicas.lua with the reply to INFO in ARGV[2] and the time in ARGV[3].
-var replicasWithInfo = `local function clock() return ARGV[3] end
-local function with_info(command, ...) return command == 'INFO' and ARGV[2] or redis.pcall(command, ...) end
+// replicasWithInfo is replicas.lua with the reply to INFO in ARGV[3] and the time in ARGV[4].
+var replicasWithInfo = `local function clock() return ARGV[4] end
+local function with_info(command, ...) return command == 'INFO' and ARGV[3] or redis.pcall(command, ...) end
 local redis = {call = redis.call, error_reply = redis.error_reply, pcall = with_info}
 ` + replicasSource
 
@@ -37,21 +37,11 @@ func TestReplicas_Rule(t *testing.T) {
 		id         string // the replication ID, if it has changed
 		watchedID  string // the replication ID from the gateway's previous check, if that was recent
 		hasBacklog string // "0" if the backlog is inactive
-		offset     int    // the primary's offset, if it's ahead of 4711
 		want       replicaState
 	}
 	sees := func(want replicaState, replicas ...string) step { return step{replicas: replicas, want: want} }
 	two := sees(confirming, lag(0), lag(1))
 	partitioned := sees(silent, lag(6), lag(7))
-
-	// busy is a later check of a primary that has reached offset. Both replicas have just reported the offset received.
-	busy := func(want replicaState, after, offset, received int) step {
-		replica := fmt.Sprintf("state=online,offset=%d,lag=0", received)
-		return step{replicas: []string{replica, replica}, after: after, offset: offset, want: want}
-	}
-	burst, behind, farBehind := busy(confirming, 0, 9000, 4711), busy(confirming, 2, 9100, 4711), busy(lagging, 2, 9200, 4711)
-	later := func(seconds int, s step) step { s.after = seconds; return s }
-	withID := func(id string, s step) step { s.id = id; return s }
 
 	client := redistest.Start(t, "--appendonly", "no").Client(t)
 	for name, steps := range map[string][]step{
@@ -78,29 +68,6 @@ func TestReplicas_Rule(t *testing.T) {
 		"a silent replica is promoted":      {two, partitioned, {id: "b", want: noReplica}},
 		"a confirming primary restarts":     {two, {id: "b", hasBacklog: "0", after: 70, want: noReplica}},
 		"an isolated primary frees backlog": {two, partitioned, {id: "b", hasBacklog: "0", after: 3600, want: silent}},
-
-		"a busy primary is always ahead": {
-			burst, busy(confirming, 2, 9100, 9000), busy(confirming, 2, 9200, 9100), busy(confirming, 10, 9300, 9200),
-		},
-		"frequent checks don't make a lag": {burst, later(0, behind), later(1, behind), later(0, behind), later(0, behind)},
-		"they lag, then catch up": {
-			burst, behind, later(1, behind), later(1, farBehind), later(0, farBehind), busy(lagging, 2, 9300, 9199), busy(confirming, 0, 9400, 9300),
-			busy(confirming, 2, 9500, 9300),
-		},
-		"they fall behind twice, briefly": {burst, behind, busy(confirming, 1, 9200, 9100), busy(confirming, 2, 9300, 9100)},
-		"only one lags": {
-			burst, behind, {replicas: []string{lag(0), "state=online,offset=9100,lag=0"}, after: 2, offset: 9200, want: confirming},
-		},
-		"a frozen primary reads old reports": {burst, later(60, behind), later(1, behind), later(1, sees(silent, lag(2), lag(2)))},
-		"a partition is no lag": {
-			burst, behind, {replicas: []string{lag(1), lag(1)}, after: 2, offset: 9200, want: confirming}, later(1, sees(silent, lag(2), lag(2))),
-		},
-		"they lag, then fall silent":           {burst, behind, farBehind, later(10, partitioned), later(60, sees(silent))},
-		"they lag, then vanish unseen":         {burst, behind, farBehind, later(70, sees(silent))},
-		"they lag, then close":                 {burst, behind, farBehind, sees(noReplica)},
-		"they return from a silence":           {burst, behind, farBehind, later(6, partitioned), behind, behind, farBehind},
-		"a lagging replica is promoted":        {burst, behind, farBehind, withID("b", behind), withID("b", behind)},
-		"the clock is set back while they lag": {burst, behind, farBehind, later(-3600, behind), behind, farBehind},
 	} {
 		t.Run(name, func(t *testing.T) {
 			now := 1_800_000_000
@@ -111,16 +78,10 @@ func TestReplicas_Rule(t *testing.T) {
 					info += fmt.Sprintf("slave%d:ip=192.0.2.1,port=6379,%s\r\n", n, replica)
 				}
 				info += fmt.Sprintf("master_replid:%s\r\nrepl_backlog_active:%s\r\n", cmp.Or(s.id, "a"), cmp.Or(s.hasBacklog, "1"))
-				info += fmt.Sprintf("master_repl_offset:%d\r\n", cmp.Or(s.offset, 4711))
 
-				check := replicaCheck{Cmd: client.Eval(t.Context(), replicasWithInfo, []string{name}, s.watchedID, info, now)}
+				check := replicaCheck{Cmd: client.Eval(t.Context(), replicasWithInfo, []string{name}, s.watchedID, "", info, now)}
 				if got, err := check.state(), check.Err(); got != s.want {
 					t.Fatalf("step %d, with the replicas %q: got the state %q and error %v, want %q", i+1, s.replicas, got, err, s.want)
-				}
-
-				// A 0.28.0 gateway deletes a record in any other state once the replicas fall silent, and then grants locks.
-				if record := client.Get(t.Context(), name).Val(); s.want == lagging && !strings.HasPrefix(record, "confirming ") {
-					t.Fatalf("step %d: got the record %q, want the state %q", i+1, record, confirming)
 				}
 			}
 		})

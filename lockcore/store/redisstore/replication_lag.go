@@ -1,0 +1,200 @@
+package redisstore
+
+// Replicas can keep reporting to their primary and still be too far behind to confirm anything in time. Waiting for them
+// would cost every holder its lock, and their reports prove that none has been promoted, so lock operations go on
+// unconfirmed during a lag. But replicas that have just been cut off look the same for a moment, and excusing those gives
+// locks second owners. This file tells the two apart. It applies only in the confirming state (replication.go), and never
+// if Config.MinReplicas is set.
+//
+// When a lock operation misses its confirmation, the gateway starts sending lag probes to that primary. A probe writes,
+// waits for a replica and checks the replicas, all on one connection. It's a miss if no replica confirms it although
+// they're responding. Six seconds of consecutive misses are a lag. Any other result ends the lag and the probes, and the
+// next missed confirmation starts afresh. During a lag, lock operations skip their wait.
+//
+// The invariants:
+//
+//  1. Only probes are evidence for a lag or a recovery from it. Clients' requests come at any pace, or not at all. Their
+//     waits can also succeed without a replica's help: since Redis 7.2, WAIT covers only the connection's own writes, and
+//     a request that gets 429 writes nothing.
+//  2. A partition can't pass for a lag. Replicas that are cut off count as responding for two seconds (RESPONDING in
+//     replicas.lua). A primary that was frozen reads their old reports as new, which adds the length of the freeze. So a
+//     probe that ends more than maxProbeDelay late restarts the streak, and lagAfter exceeds the sum. With a long timeout,
+//     a single wait can hide a longer freeze, so a lag also takes at least two probes: the second one sees the silence.
+//  3. Nothing is excused that waiting would have confirmed. A probe waits at least as long as a lock operation does.
+//  4. The excuse ends as soon as a replica catches up. Probes follow each other without a pause, so one is always waiting.
+//     Replicas could otherwise catch up and be cut off between two probes, and would still seem to lag. If a probe hangs,
+//     the excuse expires when that probe is overdue.
+//  5. A lag excuses only the primary that was probed, and only while its replicas respond. Each pipeline that skips its
+//     wait checks the replicas on its own connection, and fails if it finds silence or another replication ID. Such a
+//     check also restarts the streak.
+//
+// One risk remains, and the manual lists it: a failover during a lag loses the newest leases, and a primary that is cut
+// off during one keeps granting locks until its replicas count as silent.
+//
+// The evidence is kept in memory, because it holds only for this gateway's timeout and only while it's fresh. Each gateway
+// therefore needs its own six seconds, also after a restart.
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+)
+
+const (
+	// lagAfter is how long probes have to keep missing before the replicas count as lagging.
+	lagAfter = 6 * time.Second
+
+	// minProbeWait is the shortest wait whose failure indicates lag. Network latency alone can make a shorter one fail
+	// every time, and the remedy for that is a longer timeout.
+	minProbeWait = 500 * time.Millisecond
+
+	// maxProbeDelay is how much longer than its wait a probe may take.
+	maxProbeDelay = time.Second
+)
+
+// lag is a finding that a primary's replicas are lagging. The zero value excuses nothing.
+type lag struct {
+	id      string    // the primary's replication ID
+	expires time.Time // when the next probe is overdue
+}
+
+func (l lag) isFresh() bool { return time.Now().Before(l.expires) }
+
+// excuses reports whether the lag excuses a pipeline that ended with the given check.
+func (l lag) excuses(check *replicaCheck) bool {
+	state, id := check.result()
+	return l.isFresh() && state == confirming && id == l.id
+}
+
+// missStreak tracks the consecutive lag probes that a primary's replicas have missed.
+type missStreak struct {
+	mu    sync.Mutex
+	id    string    // the replication ID from the latest check
+	began time.Time // the start of the streak
+	last  time.Time // the end of the latest miss, or the start of the streak before its first miss
+	lag   lag       // zero until the streak is long enough
+}
+
+// restart discards the misses so far.
+func (m *missStreak) restart() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.restartLocked()
+}
+
+func (m *missStreak) restartLocked() {
+	m.began = time.Now()
+	m.last = m.began
+	m.lag = lag{}
+}
+
+// noteCheck restarts the streak unless a check found responding replicas and the same primary as before.
+func (m *missStreak) noteCheck(state replicaState, id string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if state != confirming || id != m.id {
+		m.restartLocked()
+	}
+	m.id = id
+}
+
+// addMiss records a probe that has just missed after waiting for waitLimit.
+func (m *missStreak) addMiss(waitLimit time.Duration) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	maxGap := waitLimit + maxProbeDelay
+	if time.Since(m.last) > maxGap {
+		m.restartLocked()
+		return
+	}
+
+	isFirst := m.last.Equal(m.began)
+	m.last = time.Now()
+	if !isFirst && m.last.Sub(m.began) >= lagAfter {
+		m.lag = lag{id: m.id, expires: m.last.Add(maxGap)}
+	}
+}
+
+// latestLag returns the lag that the streak shows, which may be zero or expired.
+func (m *missStreak) latestLag() lag {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.lag
+}
+
+// startLagProbes starts probing the primary at addr, unless the probes are already running. They need no signal to stop:
+// closing the store makes the current one fail.
+func (s *redisStore) startLagProbes(addr string, r *replication) {
+	if !r.isProbing.CompareAndSwap(false, true) {
+		return
+	}
+
+	log := s.log
+	if addr != "" {
+		log = log.With("primary", addr)
+	}
+	waitLimit := max(s.waitLimit(), minProbeWait)
+
+	go func() {
+		defer r.isProbing.Store(false)
+		r.probeWhileMissed(log, waitLimit, func() *confirmation { return s.sendLagProbe(addr, waitLimit) })
+	}()
+}
+
+// probeWhileMissed sends one probe after another until one isn't a miss. A lag may be over before anyone sees its warning
+// in the status, so it's logged too.
+func (r *replication) probeWhileMissed(log *slog.Logger, waitLimit time.Duration, send func() *confirmation) {
+	r.misses.restart()
+	defer r.misses.restart()
+
+	for {
+		began := time.Now()
+		probe := send()
+		if probe == nil {
+			return
+		}
+		r.update(probe)
+
+		// A wait that was cut short, as by CLIENT UNBLOCK, proves nothing. The margin allows for the server's clock.
+		hasWaited := time.Since(began) >= waitLimit*9/10
+		if !probe.isMissed() || !hasWaited || probe.replicas.state() != confirming {
+			return
+		}
+
+		r.misses.addMiss(waitLimit)
+		if r.isLagging() && r.loggedLag.OncePer(time.Minute) {
+			log.Warn(laggingWarning)
+		}
+	}
+}
+
+// sendLagProbe sends a probe to the primary at addr. It returns nil if the probe couldn't write.
+func (s *redisStore) sendLagProbe(addr string, waitLimit time.Duration) *confirmation {
+	timeout := max(s.timeout, waitLimit+maxProbeDelay) // the store's timeout can be shorter than minProbeWait
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+
+	check := s.newReplicaCheck(ctx, addr)
+	if check == nil {
+		return nil
+	}
+	write := check.withWrite(ctx)
+	wait := newWaitCommand(ctx, 1, waitLimit)
+
+	// Send the bare commands, because sendConfirmed would take the wrapped ones for a redirected pipeline's and drop them.
+	pipe := check.server.WithTimeout(timeout).Pipeline()
+	for _, command := range []redis.Cmder{write.Cmd, wait.IntCmd, check.Cmd} {
+		_ = pipe.Process(ctx, command) // only queues the command
+	}
+	_, _ = pipe.Exec(ctx) // each command has its own error
+
+	if write.state() != confirming {
+		return nil
+	}
+	return &confirmation{wait: wait, replicas: check}
+}
