@@ -35,6 +35,7 @@ var replicaFaults = []fault{
 	{name: "only-replica-resyncs", inject: withOneReplica(resyncSlowly)},
 	{name: "backup-tool-beside-only-replica", inject: withOneReplica(freezeBesideBackupTool)},
 	{name: "replicas-lag", inject: lagThenFallSilent},
+	{name: "replicas-lag-quietly", inject: lagWhileQuiet},
 	{name: "failover-gateways-killed", inject: failOverConfirmed, final: true},
 	{name: "partition-gateway-restarted", inject: isolatePrimary, final: true},
 }
