@@ -64,8 +64,8 @@ type replication struct {
 	redirected  wait.LastTime // time of the last check that Redis redirected to another node
 	forbidsWait atomic.Bool   // true if Redis refused the last WAIT command
 	isProbing   atomic.Bool   // true while the lag probes are running
-	misses      missStreak    // the lag probes' results
-	loggedLag   wait.LastTime // when laggingWarning was last logged
+	misses      missStreak    // recent results of the lag probes
+	loggedLag   wait.LastTime // time of the last laggingWarning in the log
 }
 
 // replicationAt returns what is known about the primary at addr, which is empty outside a cluster.

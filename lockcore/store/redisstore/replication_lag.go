@@ -58,7 +58,7 @@ const (
 // lag is a finding that a primary's replicas are lagging. The zero value excuses nothing.
 type lag struct {
 	id      string    // the primary's replication ID
-	expires time.Time // when the next probe is overdue
+	expires time.Time // time at which the next probe is overdue
 }
 
 func (l lag) isFresh() bool { return time.Now().Before(l.expires) }

@@ -55,7 +55,7 @@ func documentedUser(t *testing.T, server *redistest.Server) string {
 	t.Helper()
 	manual, err := os.ReadFile("../../../docs/redis.md")
 	must(t, err)
-	do(t, server, "acl set"+regexp.MustCompile(`(?m)^user gateway on .*`).FindString(string(manual))+" +select +client|setname")
+	do(t, server, "acl set"+regexp.MustCompile(`(?m)^user gateway on .*`).FindString(string(manual)))
 	return "redis://gateway:PASSWORD@" + server.Addr
 }
 
