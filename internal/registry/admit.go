@@ -173,6 +173,16 @@ func (r *Registry) awaitKeys() error {
 	return f.await(context.Background(), f.unknownKeys, unknownKeyPause+r.config.Timeout)
 }
 
+// AwaitProjects waits for the next read, like a request with an unknown key, and reports whether that read succeeded.
+// It doesn't wait while reads are failing.
+func (r *Registry) AwaitProjects() bool {
+	r.mu.RLock()
+	failure := r.readFailure()
+	r.mu.RUnlock()
+
+	return failure == nil && r.awaitKeys() == nil
+}
+
 // CheckKnown returns an *auth.Refusal if the registry hasn't been read yet and could hold a suspension or revocations
 // for the project. Call it before looking up the project in the policy.
 func (r *Registry) CheckKnown(project uuid.UUID) error {

@@ -140,6 +140,11 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required b
 
 	current := a.Policy()
 	caller := request.Caller{Principal: principal, Policy: current.Project(principal.Project)}
+	if caller.Policy.Denied && a.awaitRegistration(c, &caller.Policy) {
+		current = a.Policy()
+		caller.Policy = current.Project(principal.Project)
+	}
+
 	revoked = revoked || caller.Policy.Revoked(principal.KeyID)
 	r.Plan = caller.Policy.Plan
 	r.TrafficInfo.SetCaller(&caller, revoked)

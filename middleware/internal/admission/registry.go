@@ -5,9 +5,12 @@ import (
 	"errors"
 
 	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
 // ownerOf verifies a credential of any kind and returns its owner. Keys that the registry issued or adopted bypass the
@@ -44,4 +47,11 @@ func (a *Admission) checkKnown(project uuid.UUID) error {
 		return nil
 	}
 	return a.Registry.CheckKnown(project)
+}
+
+// awaitRegistration waits for the next registry read if a denied project is unknown, and reports whether there was one.
+// An app signs a token right after it adds a customer, and that token's first request may reach another gateway.
+func (a *Admission) awaitRegistration(c *fasthttp.RequestCtx, denied *policy.Project) bool {
+	isUnknown := !denied.Listed() && !denied.Removed
+	return isUnknown && a.Registry != nil && request.MayWait(c) && a.Registry.AwaitProjects()
 }
