@@ -1,13 +1,13 @@
 package manual
 
 import (
-	"context"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
+	"net"
 	"net/http"
-	"regexp"
+	"os/exec"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,170 +15,188 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/uuid"
-
-	"github.com/project-locks/gateway/auth"
-	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/internal/testkit/redistest"
 )
 
-// The projects of the app's own locks, from its policy.
-const (
-	cartsProject = "0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22"
-	jobsProject  = "3d2f7c1e-5b94-4e07-a6d8-91c4b0e5f733"
-)
-
-// appCopy is a running copy of examples/embedded.
+// appCopy is a copy of examples/embedded.
 type appCopy struct {
-	*fixture.Example
-
-	url       string
-	checkouts atomic.Int64 // number of successful checkouts
-	isStopped atomic.Bool
+	t              *testing.T
+	program        string
+	settings       harness.Settings
+	address, admin string
+	process        *harness.Process
 }
 
-func startAppCopy(t *testing.T, program, settings string) *appCopy {
-	t.Helper()
-	address := redistest.FreeAddr(t)
-	unused := harness.New(t, nil).ClientWith(t, "") // the app needs no other gateway
-	command := fmt.Sprintf("cd embedded && ADDR=%s ADA_PASSWORD=engine %s exec %s", address, settings, program)
-
-	app := &appCopy{Example: fixture.StartExample(t, unused, "", command), url: "http://" + address}
-	app.UntilPrinted(address, 1)
-	return app
+func startAppCopy(t *testing.T, program string, shared harness.Settings) *appCopy {
+	a := &appCopy{t: t, program: program, address: redistest.FreeAddr(t), admin: redistest.FreeAddr(t)}
+	a.settings = harness.Settings{"ADDR": a.address, "ADMIN_ADDR": a.admin, "GATEWAY_STORE_TIMEOUT": "20s"}
+	maps.Copy(a.settings, shared)
+	a.start()
+	return a
 }
 
-func (a *appCopy) post(ctx context.Context, path, token, form string) (status int, body string, err error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, a.url+path, strings.NewReader(form))
-	if err != nil {
-		return 0, "", err
-	}
-	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	request.Header.Set("Authorization", "Bearer "+token)
-
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return 0, "", err
-	}
-	defer func() { _ = response.Body.Close() }()
-	text, err := io.ReadAll(response.Body)
-	return response.StatusCode, string(text), err
-}
-
-func (a *appCopy) logIn(t *testing.T) string {
-	t.Helper()
-	var session struct{ Token string }
-	status, body, err := a.post(t.Context(), "/login", "", "user=ada&password=engine")
-	if err != nil || status != http.StatusOK || json.Unmarshal([]byte(body), &session) != nil {
-		t.Fatalf("POST /login: got %d %s and %v, want a token", status, body, err)
-	}
-	return session.Token
-}
-
-// keepCheckingOut sends checkouts until done is closed. Only a copy that was stopped may fail to respond.
-func (a *appCopy) keepCheckingOut(t *testing.T, token string, done <-chan struct{}) {
-	for {
-		switch status, body, err := a.post(t.Context(), "/checkout", token, ""); {
-		case status == http.StatusOK:
-			a.checkouts.Add(1)
-		case err != nil && a.isStopped.Load():
-			return
-		case status != http.StatusConflict: // a busy machine can use up the wait
-			t.Errorf("POST /checkout: got %d %s and %v, want 200", status, body, err)
-			return
-		}
-
-		select {
-		case <-done:
-			return
-		case <-time.After(10 * time.Millisecond):
-		}
-	}
+func (a *appCopy) start() {
+	cmd := harness.CommandOf(a.t, a.program, a.settings)
+	cmd.Dir = harness.RepoPath("examples/embedded")
+	a.process = harness.StartProcess(a.t, cmd)
+	a.process.UntilListening(a.admin)
 }
 
 func (a *appCopy) stop() {
-	a.isStopped.Store(true)
-	a.Signal(syscall.SIGTERM)
-	a.WantSuccess()
+	a.process.Signal(syscall.SIGTERM)
+	if code := a.process.Wait(); code != 0 {
+		a.t.Errorf("after SIGTERM, the app exited with code %d, want 0", code)
+	}
 }
 
-var reportStart = regexp.MustCompile(`report started (due=\S+)\n`)
+// callApp sends a request such as "GET /api/hello". A failure to connect or read gives status 0 and the error's text.
+func callApp(t *testing.T, address, line, credential, form string) (status int, body string) {
+	method, path, _ := strings.Cut(line, " ")
+	request, err := http.NewRequestWithContext(t.Context(), method, "http://"+address+path, strings.NewReader(form))
+	if err != nil {
+		return 0, err.Error()
+	}
+	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	request.Header.Set("Authorization", "Bearer "+credential)
 
-// awaitNextReport returns as soon as one of two copies has started a report. due identifies that report in the logs.
-func awaitNextReport(t *testing.T, a, b *appCopy) (due string, runner, standby *appCopy) {
-	t.Helper()
-	seen := map[*appCopy]int{a: len(a.Out.String()), b: len(b.Out.String())}
-	testkit.Eventually(t, "a copy starts the report", func() bool {
-		runner, standby = a, b
-		a, b = b, a
-		match := reportStart.FindStringSubmatch(runner.Out.String()[seen[runner]:])
-		if match != nil {
-			due = match[1]
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return 0, err.Error()
+	}
+	defer func() { _ = response.Body.Close() }()
+	text, err := io.ReadAll(response.Body)
+	if err != nil {
+		return 0, err.Error()
+	}
+	return response.StatusCode, string(text)
+}
+
+// newPayingCustomer signs up, upgrades and returns a key.
+func newPayingCustomer(t *testing.T, address, email string) string {
+	var got struct{ Token, Key string }
+	for _, line := range []string{"POST /auth/signup", "POST /account/upgrade", "POST /account/keys"} {
+		status, body := callApp(t, address, line, got.Token, "password=difference&email="+email)
+		if status != http.StatusOK || json.Unmarshal([]byte(body), &got) != nil {
+			t.Fatalf("%s: got %d %s, want 200 with JSON", line, status, body)
 		}
-		return match != nil
-	})
-	return due, runner, standby
+	}
+	return got.Key
 }
 
-func TestExample_EmbeddedStopRepeatsNoJobAndLeavesNoLock(t *testing.T) {
+// startHAProxy returns the address of a balancer that retries nothing, and that of its statistics page.
+func startHAProxy(t *testing.T, copies ...*appCopy) (address, stats string) {
+	address, stats = redistest.FreeAddr(t), redistest.FreeAddr(t)
+	config := fmt.Sprintf(`
+		defaults
+			mode http
+			maxconn 100
+			retries 0
+			timeout connect 30s
+			timeout client 1m
+			timeout server 1m
+			timeout check 30s
+		frontend stats
+			bind %s
+			stats uri /
+		listen apps
+			bind %s
+			balance roundrobin
+			option httpchk GET /readyz/forwarding
+			default-server check inter 200ms fall 1 rise 1`+"\n", stats, address)
+	for i, a := range copies {
+		_, port, _ := net.SplitHostPort(a.admin) // the address is always valid
+		config += fmt.Sprintf("server copy%d %s port %s\n", i, a.address, port)
+	}
+
+	cmd := exec.CommandContext(t.Context(), testkit.Program(t, "haproxy"), "-db", "-f", harness.WriteFile(t, "haproxy.cfg", config)) //nolint:gosec // our own arguments
+	harness.StartServer(t, cmd, address)
+	return address, stats
+}
+
+func TestExample_EmbeddedRunsAsItsReadmeShows(t *testing.T) {
+	t.Parallel()
+	testkit.AvoidMidnight(time.Minute)
+	app := startAppCopy(t, fixture.BuildExample(t, "embedded"), harness.Settings{"DATA": t.TempDir()})
+
+	section := fixture.PageSection(t, harness.RepoPath("examples/README.md"), "Embedded")
+	script := strings.ReplaceAll(fixture.CodeBlocks(t, section, "sh")[1], "127.0.0.1:3000", app.address)
+	wantShownOutput(t, harness.RunShell(t, script), section)
+	app.stop()
+}
+
+func TestExample_EmbeddedRestartsBehindHAProxyWithoutAFailure(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	secret, program := rand.Text()+rand.Text(), fixture.BuildExample(t, "embedded")
-	settings := fmt.Sprintf("JWT_SECRET=%s REDIS_URL=%s REPORT_EVERY=10s", secret, harness.StartRedis(t).URL())
-	first, second := startAppCopy(t, program, settings), startAppCopy(t, program, settings)
-
-	if status, body, err := first.post(t.Context(), "/checkout", "", ""); status != http.StatusUnauthorized || !strings.Contains(body, `"detail":`) {
-		t.Errorf("POST /checkout without a token: got %d %s and %v, want 401 in the app's format", status, body, err)
+	program, database := fixture.BuildExample(t, "embedded"), pgtest.Start(t).NewDatabase(t).URL()
+	shared := harness.Settings{
+		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_REGISTRY": database, "GATEWAY_AUDIT_HISTORY": database,
+		"GATEWAY_SHUTDOWN_DELAY": "3s", "DATA": t.TempDir(),
 	}
+	copies := []*appCopy{startAppCopy(t, program, shared), startAppCopy(t, program, shared)}
+	balancer, stats := startHAProxy(t, copies...)
+	untilBothAreUp := func() {
+		testkit.Eventually(t, "haproxy uses both copies", func() bool {
+			_, body := callApp(t, stats, "GET /;csv", "", "")
+			return strings.Count(body, ",L7OK,") == len(copies)
+		})
+	}
+	untilBothAreUp()
 
-	token, done := first.logIn(t), make(chan struct{})
+	var keys []string
+	for i := range 8 {
+		keys = append(keys, newPayingCustomer(t, balancer, fmt.Sprintf("user%d@example.com", i)))
+	}
+	time.Sleep(2 * time.Second) // an upgrade takes a second to reach the other copy
+
+	var served atomic.Int64
+	var isOver atomic.Bool
 	var traffic sync.WaitGroup
-	stopTraffic := sync.OnceFunc(func() {
-		close(done)
+	stopTraffic := func() {
+		isOver.Store(true)
 		traffic.Wait()
-	})
-	defer stopTraffic()
-	for _, app := range []*appCopy{first, first, second, second} {
-		traffic.Go(func() { app.keepCheckingOut(t, token, done) })
 	}
-	testkit.Eventually(t, "both copies serve checkouts", func() bool { return first.checkouts.Load() > 0 && second.checkouts.Load() > 0 })
+	defer stopTraffic()
+	for _, key := range keys {
+		traffic.Go(func() {
+			for !isOver.Load() {
+				if status, body := callApp(t, balancer, "GET /api/hello", key, ""); status != http.StatusOK {
+					t.Errorf("GET /api/hello during a rolling restart: got %d %s, want 200", status, body)
+					return
+				}
+				served.Add(1)
+				time.Sleep(110 * time.Millisecond) // stays below the rate limit
+			}
+		})
+	}
 
-	due, runner, standby := awaitNextReport(t, first, second)
-	runner.stop()
-	before := standby.checkouts.Load()
-	testkit.Eventually(t, "the other copy keeps serving checkouts", func() bool { return standby.checkouts.Load() > before })
+	for _, app := range copies {
+		app.stop()
+		app.start()
+		untilBothAreUp()
+	}
 	stopTraffic()
 
-	standby.UntilPrinted(due, 1)
-	if out := standby.Out.String(); !strings.Contains(out, "report skipped "+due) {
-		t.Errorf("the other copy printed %q, want the report skipped", regexp.MustCompile(".*"+due+".*").FindString(out))
+	copies[0].stop() // saves its usage
+	if got := creditsOn(t, copies[1]); got != 10*served.Load() {
+		t.Errorf("after %d requests that cost 10 credits each: got a bill for %d credits", served.Load(), got)
 	}
-	for _, project := range []string{cartsProject, jobsProject} {
-		for _, lock := range locksOf(t, standby, secret, project) {
-			isStandbys := strings.Contains(lock.Holder+" ", fmt.Sprintf(" pid %d ", standby.Process.Pid))
-			if lock.Key != "report.done" && !isStandbys {
-				t.Errorf("after the stop: got the lock %+v, want only the job's mark and the other copy's locks", lock)
-			}
-		}
-	}
-	standby.stop()
+	t.Logf("%d requests", served.Load())
 }
 
-func locksOf(t *testing.T, app *appCopy, secret, project string) (held []locks.Lock) {
-	t.Helper()
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.MustParse(project)})
-	if err != nil {
-		t.Fatal(err)
+// creditsOn returns the credits of all projects.
+func creditsOn(t *testing.T, app *appCopy) (total int64) {
+	var rows []struct{ Credits int64 }
+	status, body := callApp(t, app.admin, "GET /usage?since=2d", "", "")
+	if status != http.StatusOK || json.Unmarshal([]byte(body), &rows) != nil {
+		t.Fatalf("GET /usage: got %d %s, want a list", status, body)
 	}
 
-	for lock, err := range locks.New(app.url, key).List(t.Context(), "") {
-		if err != nil {
-			t.Fatal(err)
-		}
-		held = append(held, lock)
+	for _, row := range rows {
+		total += row.Credits
 	}
-	return held
+	return total
 }

@@ -28,7 +28,9 @@ func TestGoPrograms_CompileAndRun(t *testing.T) {
 	program := buildPrograms(t)
 
 	t.Run("their own tests", func(t *testing.T) {
-		if out, err := harness.CommandOf(t, program, nil, "-test.timeout=5m").CombinedOutput(); err != nil {
+		policy := fixture.CodeBlocks(t, harness.RepoPath("docs/customers-in-go.md"), "yaml")[0]
+		environ := harness.Settings{"CUSTOMERS_POLICY": harness.WriteFile(t, "policy.yaml", policy)}
+		if out, err := harness.CommandOf(t, program, environ, "-test.timeout=5m").CombinedOutput(); err != nil {
 			t.Errorf("running the tests in testdata/programs: %v\n%s", err, out)
 		}
 	})

@@ -1,11 +1,19 @@
 routes:
-  /: {auth: {roles: [authenticated]}}
-  /login: {auth: off, ip_requests_per_minute: 10}
-
+  /: {auth: deny}
+  /auth: {auth: off, ip_requests_per_minute: 10}
+  /api: {auth: service_role, cost: 10}
+  /account: {auth: {roles: [authenticated]}, billable: false}
+  /account/keys: {billable: false}
+default:
+  used_up_status: 402
+  # Each route has its own rate limit. With one for the whole project, a leaked key could block the page that revokes it.
+  routes:
+    /api: {requests_per_minute: 600}
+    /account: {requests_per_minute: 60}
+    /account/keys: {requests_per_minute: 60}
+plans:
+  free: {credits_per_month: 50}
+  pro: {credits_per_month: 1000000}
 unlisted_projects: deny
 projects:
-  6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11: {name: shop, requests_per_minute: 6000}
-
-  # The app's own locks. A checkout takes two or three lock requests.
-  0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22: {name: carts, locks_per_minute: 18000}
-  3d2f7c1e-5b94-4e07-a6d8-91c4b0e5f733: {name: jobs, locks_per_minute: 600}
+  0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22: {name: own} # for the app's jobs; listed so that it can't become a customer

@@ -1,77 +1,102 @@
 package main
 
 import (
-	"context"
-	"crypto/subtle"
 	"errors"
 	"log"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
+	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway"
-	"github.com/project-locks/gateway/auth"
-	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/customers"
 )
 
-// shop holds what the handlers need.
-type shop struct {
-	secret   []byte
-	password string // password for ada, the only user
-	carts    *locks.Client
+type saas struct {
+	g  *gateway.Gateway
+	db database
 }
 
-func newApp(g *gateway.Gateway, secret []byte, password string) *fiber.App {
-	s := shop{secret: secret, password: password, carts: g.Locks(cartsProject)}
+func (s saas) newApp() *fiber.App {
+	app := fiber.New(fiber.Config{ErrorHandler: renderError, ReadTimeout: time.Minute})
+	s.g.Protect(app)
+	app.Post("/auth/signup", s.signUp)
+	app.Post("/auth/login", s.logIn)
+	app.Get("/api/hello", func(c *fiber.Ctx) error { return c.JSON(fiber.Map{"hello": "world"}) }) // the product
 
-	app := fiber.New(fiber.Config{ErrorHandler: renderError})
-	g.Protect(app)
-	app.Post("/login", s.login)
-	app.Post("/checkout", s.checkout)
+	app.Get("/account/keys", page(s.listKeys))
+	app.Post("/account/keys", page(s.issueKey))
+	app.Delete("/account/keys/:id", page(s.revokeKey))
+	app.Get("/account/usage", page(s.showUsage))
+	app.Post("/account/upgrade", page(s.upgrade))
+	app.Get("/account/requests/:id", page(s.findRequests))
 	return app
 }
 
-// login signs a token that the gateway accepts for an hour.
-func (s shop) login(c *fiber.Ctx) error {
-	isPassword := subtle.ConstantTimeCompare([]byte(c.FormValue("password")), []byte(s.password)) == 1
-	if c.FormValue("user") != "ada" || !isPassword {
-		return fiber.NewError(fiber.StatusUnauthorized, "The user name or the password is wrong.")
-	}
-
-	token, err := auth.Mint(s.secret, auth.Grant{
-		Kind: auth.AuthUser, Project: shopProject, UserID: "ada",
-		IssuedAt: time.Now(), ExpiresAt: time.Now().Add(time.Hour),
-	})
-	if err != nil {
-		return err
-	}
-	return c.JSON(fiber.Map{"token": token})
-}
-
-// checkout charges a user's cart, one request at a time across all copies of the app.
-func (s shop) checkout(c *fiber.Ctx) error {
-	caller, _ := gateway.CallerOf(c)
-	cart := "cart:" + caller.Project.String() + ":" + caller.UserID
-
-	err := s.carts.WithLock(c.UserContext(), cart, func(ctx context.Context, lease *locks.Lease) error {
-		if err := pretendToWork(ctx, 20*time.Millisecond); err != nil {
+// page takes the project from the caller's token. With one from a form or a URL, customers could manage each other.
+func page(handle func(*fiber.Ctx, uuid.UUID) (any, error)) fiber.Handler {
+	return func(c *fiber.Ctx) error {
+		caller, _ := gateway.CallerOf(c)
+		body, err := handle(c, caller.Project)
+		if err != nil {
 			return err
 		}
-		return c.JSON(fiber.Map{"order": lease.FencingToken}) // a real app saves the token with the order
-	}, locks.Wait(5*time.Second))
-
-	if _, isHeld := errors.AsType[*locks.HeldError](err); isHeld {
-		return fiber.NewError(fiber.StatusConflict, "Another checkout of this cart is still running.")
+		c.Set("Cache-Control", "no-store") // it may contain a key
+		return c.JSON(body)
 	}
-	return err
 }
 
-// renderError writes the app's own errors and the gateway's refusals in the same format.
+func (s saas) listKeys(c *fiber.Ctx, project uuid.UUID) (any, error) {
+	keys, err := s.g.Customers().Keys(c.UserContext(), project)
+	shown := []fiber.Map{}
+	for _, key := range keys {
+		shown = append(shown, fiber.Map{"id": key.ID, "label": key.Label, "last_four": key.LastFour, "works": key.IsLive(time.Now())})
+	}
+	return shown, err
+}
+
+func (s saas) issueKey(c *fiber.Ctx, project uuid.UUID) (any, error) {
+	key, err := s.g.Customers().IssueKey(c.UserContext(), project, customers.KeyOptions{Label: c.FormValue("label")})
+	return fiber.Map{"id": key.ID, "key": key.Secret}, err
+}
+
+func (s saas) revokeKey(c *fiber.Ctx, project uuid.UUID) (any, error) {
+	key, err := s.g.Customers().RevokeKey(c.UserContext(), project, c.Params("id"))
+	return fiber.Map{"revoked": key.ID}, err
+}
+
+func (s saas) showUsage(c *fiber.Ctx, project uuid.UUID) (any, error) {
+	quota, err := s.g.Customers().Quota(c.UserContext(), project)
+	return fiber.Map{"plan": quota.Plan, "credits": quota.CreditsPerMonth}, err
+}
+
+func (s saas) upgrade(c *fiber.Ctx, project uuid.UUID) (any, error) {
+	changed, err := s.g.Customers().Update(c.UserContext(), project, customers.Plan("pro")) // a real app first asks for a card
+	return fiber.Map{"plan": changed.Plan}, err
+}
+
+// findRequests shows only some fields, because a whole event names your hosts.
+func (s saas) findRequests(c *fiber.Ctx, project uuid.UUID) (any, error) {
+	events, err := s.g.Customers().Requests(c.UserContext(), project, c.Params("id"))
+	shown := []fiber.Map{}
+	for _, e := range events {
+		shown = append(shown, fiber.Map{"time": e.Time, "path": e.Path, "status": e.Status, "credits": e.Credits})
+	}
+	return shown, err
+}
+
+// renderError gives the app's errors and the gateway's refusals one format. The registry's messages aren't for customers.
 func renderError(c *fiber.Ctx, err error) error {
-	problem, ok := errors.AsType[*fiber.Error](err) // also matches a *gateway.Refusal
-	if !ok {
+	problem, isPublic := errors.AsType[*fiber.Error](err) // also matches a *gateway.Refusal
+	switch {
+	case isPublic:
+	case errors.Is(err, customers.ErrNotFound):
+		problem = fiber.ErrNotFound
+	case errors.Is(err, customers.ErrInvalid), errors.Is(err, customers.ErrConflict):
+		problem = fiber.ErrUnprocessableEntity
+	default:
 		log.Println("request failed:", err)
-		problem = fiber.ErrInternalServerError
+		problem = fiber.ErrServiceUnavailable
 	}
 	return c.Status(problem.Code).JSON(fiber.Map{"status": problem.Code, "detail": problem.Message}, "application/problem+json")
 }
