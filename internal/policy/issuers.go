@@ -54,11 +54,15 @@ func (p *parser) issuer(key, value *yaml.Node) auth.Issuer {
 
 	if issuer.Rules == nil {
 		p.warnAboutRule(own)
+		p.checkPublicIssuer(issuer.Name, own)
 		return withRule(issuer, own)
 	}
 
 	for _, key := range inlineKeys {
 		p.errorf(key.Line, "%s can't be combined with rules, because rules don't inherit fields; move it into each rule that needs it", key.Value)
+	}
+	for _, rule := range issuer.Rules {
+		p.checkPublicIssuer(issuer.Name, rule)
 	}
 	issuer.Disabled = len(issuer.Rules) == 0
 	return issuer
