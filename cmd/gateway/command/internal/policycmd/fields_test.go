@@ -149,8 +149,9 @@ func TestPolicy_ShowsInheritedUpstreamsAndKeys(t *testing.T) {
   /files/trash: {auth: deny}`)
 
 	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "check", "--strict", file), "valid policy",
-		"inherited upstreams: /files/big http://files from /files, strip_prefix from /files /files/public http://files from /files",
-		"/files/trash (denied) http://files from /files")
+		"inherited: /files key_header: X-Key from /",
+		"/files/big auth: required from /files; key_header: X-Key from /; upstream: http://files from /files; strip_prefix: true from /files",
+		"/files/trash key_header: X-Key from /; upstream: http://files from /files")
 	clitest.WantTexts(t, clitest.Printed(t, app, nil, "", "policy", "explain", file, "--path", "/files/big/a"), `is forwarded as "/big/a"`,
 		"upstream http://files inherited from route /files, line 3", "key_header X-Key inherited from route /, line 2")
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"path"
-	"strconv"
 	"strings"
 
 	"github.com/valyala/fasthttp"
@@ -17,7 +16,6 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/policy/describe"
-	"github.com/project-locks/gateway/internal/policy/limitdef"
 	"github.com/project-locks/gateway/internal/policy/routekey"
 	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/protocol"
@@ -149,6 +147,11 @@ func explainRoute(table io.Writer, routes *routing.Table, route *routing.Route, 
 		}
 		return "inherited from " + routeSource(prefix, routes.Named(prefix).Line)
 	}
+	rows := func(fields []policy.Explanation, note string) {
+		for _, field := range fields {
+			row(field.Field, field.Value, setBy(field.Source)+note)
+		}
+	}
 
 	rowIf(route.IsPattern(), "route", route.Prefix, "most specific pattern")
 	rowIf(!route.IsPattern(), "route", cmp.Or(route.Prefix, "none"), "longest prefix")
@@ -171,44 +174,16 @@ func explainRoute(table io.Writer, routes *routing.Table, route *routing.Route, 
 		row("preflight", route.Preflight, "the default for its auth")
 	}
 
-	forwardingRow := func(field, value string) {
-		if source := route.SourceOf(field); source != "" {
-			row(field, value, setBy(source))
-		}
-	}
-	forwardingRow("key_scheme", cmp.Or(route.KeyScheme, "Bearer"))
-	forwardingRow("key_header", cmp.Or(route.KeyHeader, "none"))
 	rowIf(route.SourceOf("key_header") == "", "key_header", "none", "built in")
-	forwardingRow("key_query", cmp.Or(route.KeyQuery, "none"))
-	forwardingRow("key_only", strconv.FormatBool(route.KeyOnly))
-
-	forwardingRow("upstream", strings.Join(route.Upstream, ","))
 	rowIf(route.Upstream == nil, "upstream", cmp.Or(defaultUpstream, "not set here"), "GATEWAY_UPSTREAM")
-	forwardingRow("strip_prefix", strconv.FormatBool(route.StripPrefix))
-	forwardingRow("send_secret", strconv.FormatBool(route.SendSecret))
+	rows(route.Forwarding(), "")
 	rowIf(route.APIIgnoresMethodField, "api_ignores_method_field", "true", base)
 
 	rowIf(route.Unbilled, "billable", "false", own)
 	rowIf(route.NoAlarm, "alarm", "false", own)
-	if route.HasCost {
-		source := setBy(route.CostFrom)
-		row("cost", strconv.FormatInt(route.Cost, 10), source)
-		rowIf(route.CostHeader != "", "cost_header", route.CostHeader, source)
-		rowIf(route.CostField != "", "cost_field", route.CostField, source)
-	}
-	if route.GroupsFrom != "" {
-		row("limit_groups", cmp.Or(strings.Join(route.LimitGroups, ", "), "none"), setBy(route.GroupsFrom))
-	}
-
-	for _, field := range route.Inheritable() {
-		row(field.Field, field.Value, setBy(field.Source))
-	}
-	for _, limit := range route.ExplainLimits(plan) { // the project's section lists the other limits under their own names
-		isInherited := limit.Scope != route.Prefix && !limitdef.IsGroup(limit.Scope)
-		if isInherited && limitdef.Amount(limit.Field, limit.Value) != limitdef.Unlimited {
-			row(limit.Field, limit.Value, setBy(limit.Scope)+", whose counter it shares")
-		}
-	}
+	rows(route.Pricing(), "")
+	rows(route.Inheritable(), "")
+	rows(route.InheritedLimits(plan), ", whose counter it shares") // the project's section lists the other limits
 
 	fmt.Fprintf(table, "The route allows %s.\n", route.Admits())
 	switch {

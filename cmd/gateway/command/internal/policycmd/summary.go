@@ -10,13 +10,12 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/headerrules"
-	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
-// maxSummarized caps the length of each list in the summary. Public paths and inherited upstreams are listed in full.
+// maxSummarized caps the length of each list in the summary. Public paths and inherited fields are listed in full.
 const maxSummarized = 50
 
 // summarize prints a summary of the policy, so that its author can confirm that it was parsed as intended.
@@ -127,34 +126,23 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 	if more := len(routes) - maxSummarized; more > 0 {
 		fmt.Fprintf(out, "  and %d more\n", more)
 	}
-	summarizeInheritedUpstreams(out, routes)
+	summarizeInherited(out, routes)
 	PrintOpenPaths(out, routes)
 }
 
-// summarizeInheritedUpstreams lists the plain routes that inherit forwarding settings from a route above them.
-func summarizeInheritedUpstreams(out io.Writer, routes []*routing.Route) {
-	heading := "inherited upstreams:\n"
+// summarizeInherited lists the fields that each route inherits from another.
+func summarizeInherited(out io.Writer, routes []*routing.Route) {
+	heading := "inherited:\n"
 	for _, r := range routes {
 		var inherited []string
-		add := func(field string, hasValue bool, text string) {
-			if hasValue && !r.Sets(field) {
-				inherited = append(inherited, text+" from "+r.SourceOf(field))
-			}
-		}
-		add("upstream", r.Upstream != nil, strings.Join(r.Upstream, ","))
-		add("strip_prefix", r.Stripped != "", "strip_prefix")
-		add("send_secret", r.SendSecret, "send_secret")
-
-		if len(inherited) == 0 || r.IsPattern() {
-			continue
+		for _, field := range r.Inherited() {
+			inherited = append(inherited, fmt.Sprintf("%s: %s from %s", field.Field, field.Value, field.Source))
 		}
 
-		name := r.Prefix
-		if r.Auth == policy.AuthDeny { // a denied route forwards nothing, but it still blocks paths on its upstream
-			name += " (denied)"
+		if len(inherited) > 0 {
+			fmt.Fprintf(out, "%s  %s\t%s\n", heading, r.Prefix, strings.Join(inherited, "; "))
+			heading = ""
 		}
-		fmt.Fprintf(out, "%s  %s\t%s\n", heading, name, strings.Join(inherited, ", "))
-		heading = ""
 	}
 }
 
