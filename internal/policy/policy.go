@@ -82,6 +82,10 @@ type Project struct {
 	Registered bool // true if it's in the registry, which then supplies its name, plan and limits
 	Removed    bool // true if it was removed from the registry
 
+	// HasUnknownPlan is true if the file defines plans, but not the one that the registry gives the project. Its limits
+	// are then those of the default section, which may be far higher.
+	HasUnknownPlan bool
+
 	AllowedIPs        *IPList // addresses allowed to use its service-role credentials; nil means any
 	HasOnlyAllowedIPs bool    // true if allowed_ips is the only field in the project's file entry
 
@@ -107,7 +111,9 @@ func (p *Policy) Project(id uuid.UUID) Project {
 	}
 
 	if project.Plan != "" {
-		project.inherit(p.plans[project.Plan])
+		plan, isDefined := p.plans[project.Plan]
+		project.inherit(plan)
+		project.HasUnknownPlan = !isDefined && len(p.plans) > 0
 	}
 	project.inherit(p.defaults)
 	project.inherit(builtIn)

@@ -25,6 +25,11 @@ var errUsageUnavailable = &request.Problem{
 	Text: "The project's daily or monthly quota couldn't be checked, so the request was not forwarded. Try again.",
 }
 
+var errUnknownPlan = &request.Problem{
+	Status: fasthttp.StatusServiceUnavailable, Code: protocol.CodeQuotaUnavailable,
+	Text: "The gateway's policy doesn't define this project's plan, so the request was not forwarded. Try again, or contact the API provider.",
+}
+
 // setTerms records the route's cost and the limits that apply to r.Caller.
 func setTerms(r *request.Record, route *policy.Route) {
 	r.Terms.Cost = route.Cost
@@ -69,6 +74,10 @@ func (a *Admission) applyLimits(c *fasthttp.RequestCtx, r *request.Record, calle
 	} else {
 		request.Tally = &r.Tally
 	}
+	if caller.Policy.HasUnknownPlan && request.Counted == nil { // otherwise a gateway in front has applied the plan
+		return errUnknownPlan
+	}
+
 	request.Store = counter
 	request.MustCount = caller.Policy.WhenUnavailable == policy.Refuse || a.readsWithCount(r)
 	result, err := a.limiter.Admit(&request)
