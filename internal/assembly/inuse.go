@@ -6,24 +6,30 @@ import (
 
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/setup/inuse"
+	"github.com/project-locks/gateway/internal/storage/nameset"
 )
 
-// checkInUse checks whether this gateway lacks a separate audit history or a registry that others use. Once it's
-// serving, it records its own in the store. Both must be open. It also loads the remembered revocations.
-func (g *Gateway) checkInUse(hasKeeper bool) {
-	if g.backend != nil {
-		g.inUse = inuse.Start(inuse.Config{
-			Record: g.backend, Parts: inuse.PartsOf(g.settings, hasKeeper), Revocations: g.revocations,
-			Timeout: g.settings.StoreTimeout, Logger: g.log, IsDown: func() bool { return g.breaker.Err() != nil }, WasReached: g.hasReached,
-		})
-		g.closeLater(g.inUse)
+// followStoredNames checks whether this gateway lacks a setting that others on its store use, and loads the stored
+// revocations. Once the gateway is serving, it records its own. The audit history and the registry must be open.
+func (g *Gateway) followStoredNames(hasKeeper bool) {
+	if g.backend == nil {
+		return
 	}
+
+	g.inUse = inuse.NewChecker(inuse.PartsOf(g.settings, hasKeeper), g.isInUse, g.log)
+	g.storedNames = nameset.Follow(nameset.Config{
+		Storage: g.backend, Subjects: []nameset.Subject{g.inUse, g.revocations},
+		Timeout: g.settings.StoreTimeout, IsDown: func() bool { return g.breaker.Err() != nil }, Logger: g.log,
+	})
 }
 
-// hasReached reports whether a part has worked since startup, which shows that its URL is valid.
-func (g *Gateway) hasReached(part inuse.Part) bool {
-	if part == inuse.Registry {
+// isInUse reports whether a part has taken effect since startup. For a server, that shows that its URL is valid.
+func (g *Gateway) isInUse(part inuse.Part) bool {
+	switch part {
+	case inuse.Registry:
 		return g.registry.Ready() == nil
+	case inuse.Policy:
+		return !g.policy.Current().IsEmpty()
 	}
 	return g.records.History.WasWritten()
 }
@@ -33,7 +39,7 @@ func (g *Gateway) inUseProblems() (all []health.Problem) {
 	for _, part := range g.inUse.Missing() {
 		all = append(all, health.SettingMissing.About(part.Variable, part.Explain()))
 	}
-	return append(all, health.RevocationsNotRemembered.Of(g.revocations.Err())...)
+	return append(all, health.RevocationsNotRemembered.Of(g.revocations.Err(g.storedNames.WriteErr()))...)
 }
 
 // inUseError returns an error if this gateway lacks a part. Failing readiness halts a rollout that dropped the setting.

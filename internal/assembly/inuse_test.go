@@ -126,3 +126,13 @@ func TestInUse_AppWithoutTheSettingOnlyRenewsAndReleases(t *testing.T) {
 		})
 	}
 }
+
+func TestInUse_AppNeedsNoPolicyEvenWithTheGatewaysUpstream(t *testing.T) {
+	t.Parallel()
+	locks := pgtest.Start(t).URL()
+	s, err := pgstore.At(pgstore.Config{URL: locks})(store.Options{Timeout: time.Minute, Logger: slog.New(slog.DiscardHandler)})
+	must(t, err)
+	must(t, errors.Join(backend.Of(s).AddInUse(t.Context(), "policy"), s.Close()))
+
+	startApp(t, uuid.New(), map[string]string{"GATEWAY_STORE": locks, "GATEWAY_UPSTREAM": "http://127.0.0.1:3000"}).send(http.StatusTeapot, "GET /", "")
+}

@@ -117,17 +117,18 @@ func revocationChanges(before, after *policy.Policy, projects []uuid.UUID) (all 
 			break
 		}
 
-		note := func(change string, in, notIn policy.Project) {
-			for _, key := range in.RevokedIDs() { // RevokedIDs hides any signed or issued key that was pasted into the policy
-				if !notIn.Revoked(key) {
-					all = append(all, fmt.Sprintf("%s: %s %.200s", projectLabel(before, after, id), change, key))
+		note := func(format string, in, notIn []string) {
+			for _, key := range in {
+				if _, isInBoth := slices.BinarySearch(notIn, key); !isInBoth {
+					all = append(all, projectLabel(before, after, id)+": "+fmt.Sprintf(format, key))
 				}
 			}
 		}
 
-		was, is := before.Project(id), after.Project(id)
-		note("added", is, was)
-		note("removed", was, is)
+		// RevokedIDs hides any signed or issued key that was pasted into the policy.
+		was, is := before.Project(id).RevokedIDs(), after.Project(id).RevokedIDs()
+		note("added %.200s", is, was)
+		note("removed %.200s, which stays revoked", was, is)
 	}
 	return all
 }

@@ -27,7 +27,7 @@ func Read(path string) (*Policy, error) {
 }
 
 // Parse parses a policy file. Unknown fields are errors. An empty file is an error too, because loading it would
-// silently make revoked keys valid again.
+// silently lift every limit and suspension.
 //
 // The returned error joins all the problems found, each with its file name, line and field. If there is a YAML syntax
 // error, nothing else is reported.

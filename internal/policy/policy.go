@@ -6,7 +6,7 @@
 //
 // [Read] and [Parse] are strict: they reject the whole file if it contains an unknown field or an ambiguous value.
 // [File] watches the file while the gateway runs and keeps the last valid [Policy], so a broken, empty or missing file
-// never restores a revoked key.
+// never lifts a restriction.
 package policy
 
 import (
@@ -92,7 +92,7 @@ type Project struct {
 	planWindows  []Window      // windows inherited from the plan and the default section
 	revokedKeys  []string      // sorted IDs of the keys revoked in the file
 	registration *Registration // nil if it was never registered
-	remembered   []uint64      // sorted digests of its Remembered keys; nil if it has an entry
+	remembered   []uint64      // sorted digests of its Remembered keys
 }
 
 // Listed reports whether the project is in the file's projects section or in the registry.
@@ -121,6 +121,9 @@ func (p *Policy) Project(id uuid.UUID) Project {
 	project.HolderReserve = max(0, project.HolderReserve)
 	return project
 }
+
+// IsEmpty reports whether the policy has no fields, like a file that contains only {}.
+func (p *Policy) IsEmpty() bool { return len(p.orDefault().fields) == 0 }
 
 // SendsPlan reports whether the gateway sends each project's plan to the API (send_plan: true).
 func (p *Policy) SendsPlan() bool { return p.orDefault().sendsPlan }

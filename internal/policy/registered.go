@@ -42,10 +42,8 @@ func (p *Policy) WithRegistry(registry Registry) *Policy {
 
 // entry returns a project's own settings, without inherited values.
 func (p *Policy) entry(id uuid.UUID) Project {
-	project, hasEntry := p.projects[id]
-	if !hasEntry {
-		project.remembered = p.remembered.of(id)
-	}
+	project := p.projects[id]
+	project.remembered = p.remembered.of(id)
 	if p.registry != nil {
 		if registration := p.registry.Registration(id); registration != nil {
 			project.register(registration)

@@ -34,14 +34,8 @@ func (p *Policy) RevokedKeys() map[RevokedKey]bool {
 	return keys
 }
 
-// HasEntry reports whether the file has an entry for the project.
-func (p *Policy) HasEntry(id uuid.UUID) bool {
-	_, found := p.orDefault().projects[id]
-	return found
-}
-
-// Remembered holds the keys that earlier policies or other gateways have revoked. They apply to a project only while it
-// has no entry in the file. The zero value is empty. It's safe for concurrent use.
+// Remembered holds the keys that this or an earlier policy, or another gateway, has revoked. The zero value is empty.
+// It's safe for concurrent use.
 type Remembered struct {
 	digests atomic.Pointer[map[uuid.UUID][]uint64] // sorted
 }
@@ -56,6 +50,14 @@ func (r *Remembered) Set(keys iter.Seq[RevokedKey]) {
 		slices.Sort(list)
 	}
 	r.digests.Store(&digests)
+}
+
+// WithRemembered returns a policy that also revokes the given keys.
+func (p *Policy) WithRemembered(keys iter.Seq[RevokedKey]) *Policy {
+	combined := *p.orDefault()
+	combined.remembered = &Remembered{}
+	combined.remembered.Set(keys)
+	return &combined
 }
 
 // of returns the sorted digests of a project's keys. r may be nil.

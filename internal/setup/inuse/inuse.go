@@ -1,8 +1,8 @@
-// Package inuse keeps a gateway from serving without the audit history or the registry that the other gateways on its
-// store use. Without the history, its requests would be missing from bills. Without the registry, it would accept
-// revoked keys.
+// Package inuse keeps a gateway from serving without the audit history, the registry or the policy file that the other
+// gateways on its store use. Without the history, its requests would be missing from bills. Without the registry, it
+// would accept revoked keys. Without the policy, it would forward every path for every project, free of charge.
 //
-// A gateway records in the lock store which of the two it uses, but only once it's serving and has reached them, so a
+// A gateway records in the lock store which of them it uses, but only once it's serving and has reached them, so a
 // failed start affects no other gateway. Only their names are stored, because a URL may hold a password, and one server
 // can have several URLs.
 //
@@ -10,30 +10,15 @@
 // first responds. A name that appears later causes a warning, so a rollout that adds a setting stops no running gateway.
 //
 // Nothing removes a part's name, or one misconfigured gateway could lift the protection for all. To stop using a part,
-// the operator sets its variable to store or off, which skips the check.
-//
-// The same record protects against a missing policy file or entry, by remembering revoked keys; see [Revocations].
+// the operator sets its variable to a value that says so; see [Part.OptOut].
 package inuse
 
 import (
 	"bytes"
-	"context"
 	"slices"
 
 	"github.com/project-locks/gateway/configs"
 )
-
-// Record is a lock store that records the names of the parts in use and of revoked keys. All stores in this module are Records.
-type Record interface {
-	// InUse returns the recorded names, in any order. It writes nothing.
-	InUse(ctx context.Context) ([]string, error)
-
-	// AddInUse adds one or more names, skipping those that are already recorded.
-	AddInUse(ctx context.Context, names ...string) error
-
-	// RemoveInUse removes one or more names, skipping those that aren't recorded.
-	RemoveInUse(ctx context.Context, names ...string) error
-}
 
 // Part is something that all gateways on a store must share.
 type Part struct {
@@ -53,7 +38,16 @@ var (
 		OptOut: "to stop using the registry instead, block its revoked keys and its suspended and removed projects in the policy file, " +
 			"then set GATEWAY_REGISTRY=off (see docs/registry.md#turning-it-off)",
 	}
+	Policy = Part{
+		Name: "policy", Variable: "GATEWAY_POLICY_FILE",
+		OptOut: "to forward every path for every project without quotas, prices or suspensions, set it to a file that contains only {}",
+	}
 )
+
+// Recorded returns the parts among a store's names.
+func Recorded(names []string) []Part {
+	return slices.DeleteFunc([]Part{History, Registry, Policy}, func(part Part) bool { return !slices.Contains(names, part.Name) })
+}
 
 // Explain returns the error text for a gateway that lacks the part.
 func (p Part) Explain() string {
@@ -69,8 +63,8 @@ func (p Part) warning() string {
 // Parts sorts the parts by what a gateway's settings say about them. A part that is explicitly turned off is in neither list.
 type Parts struct{ Used, Unset []Part }
 
-// PartsOf returns a gateway's parts. hasKeeper is true if the gateway was given a place for its audit history, through
-// either the settings or gateway.Config.AuditHistory.
+// PartsOf returns the parts of any gateway or app. hasKeeper is true if it was given a place for its audit history,
+// through either the settings or gateway.Config.AuditHistory.
 func PartsOf(settings configs.Settings, hasKeeper bool) (parts Parts) {
 	history := settings.AuditHistory
 	switch isLockStore := history.URL.IsSet() && bytes.Equal(history.URL.Bytes(), settings.Store.Bytes()); {
@@ -91,7 +85,19 @@ func PartsOf(settings configs.Settings, hasKeeper bool) (parts Parts) {
 	return parts
 }
 
-// Missing returns the unset parts that are among the recorded names.
-func (p Parts) Missing(recorded []string) []Part {
-	return slices.DeleteFunc(slices.Clone(p.Unset), func(part Part) bool { return !slices.Contains(recorded, part.Name) })
+// ForwardingPartsOf returns the additional parts of a gateway that has its own listener. Without GATEWAY_UPSTREAM it has
+// none, because it then forwards only what a policy tells it to.
+func ForwardingPartsOf(settings configs.Settings) Parts {
+	switch {
+	case !settings.Upstream.IsSet(), settings.IsDev:
+		return Parts{}
+	case settings.PolicyFile == "":
+		return Parts{Unset: []Part{Policy}}
+	}
+	return Parts{Used: []Part{Policy}}
+}
+
+// Missing returns the unset parts that are among the recorded ones.
+func (p Parts) Missing(recorded []Part) []Part {
+	return slices.DeleteFunc(slices.Clone(p.Unset), func(part Part) bool { return !slices.Contains(recorded, part) })
 }

@@ -1,20 +1,18 @@
 package inuse
 
 import (
-	"context"
-	"errors"
 	"log/slog"
 	"reflect"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/storage/nameset"
+	"github.com/project-locks/gateway/internal/storage/nameset/namesettest"
 )
 
 func TestPartsOf_OnlyUnsetVariablesAreChecked(t *testing.T) {
@@ -43,81 +41,54 @@ func TestPartsOf_OnlyUnsetVariablesAreChecked(t *testing.T) {
 	}
 }
 
-// fakeRecord is a store that can be down or full.
-type fakeRecord struct {
-	mu             sync.Mutex
-	names          []string
-	isDown, isFull bool
-	reads          int
-}
-
-func (r *fakeRecord) InUse(context.Context) ([]string, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.reads++
-	if r.isDown {
-		return nil, errors.New("down")
+func TestForwardingPartsOf_ChecksThePolicyOnlyWithAnUpstream(t *testing.T) {
+	api := configs.UpstreamURL{Scheme: "http", Host: "api"}
+	for _, c := range []struct {
+		name     string
+		settings configs.Settings
+		want     Parts
+	}{
+		{name: "both set", settings: configs.Settings{Upstream: api, PolicyFile: "policy.yaml"}, want: Parts{Used: []Part{Policy}}},
+		{name: "no policy", settings: configs.Settings{Upstream: api}, want: Parts{Unset: []Part{Policy}}},
+		{name: "locks only"},
+		{name: "locks only, with a policy", settings: configs.Settings{PolicyFile: "policy.yaml"}},
+		{name: "gateway dev", settings: configs.Settings{Upstream: api, IsDev: true}},
+		{name: "gateway dev, with a policy", settings: configs.Settings{Upstream: api, PolicyFile: "policy.yaml", IsDev: true}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if got := ForwardingPartsOf(c.settings); !reflect.DeepEqual(got, c.want) {
+				t.Errorf("got %v, want %v", got, c.want)
+			}
+		})
 	}
-	return slices.Clone(r.names), nil
 }
 
-func (r *fakeRecord) AddInUse(_ context.Context, names ...string) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.isFull {
-		return errors.New("full")
-	}
-	r.names = slices.Compact(slices.Sorted(slices.Values(append(r.names, names...))))
-	return nil
+// gateway is a Checker that follows a store.
+type gateway struct {
+	*Checker
+	*nameset.Follower
 }
 
-func (r *fakeRecord) RemoveInUse(_ context.Context, names ...string) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.names = slices.DeleteFunc(r.names, func(name string) bool { return slices.Contains(names, name) })
-	return nil
+// start starts a gateway that is serving and has reached its parts.
+func start(t *testing.T, record *namesettest.Storage, parts Parts) gateway {
+	g := startIdle(t, record, parts, func(Part) bool { return true })
+	g.NoteServing()
+	return g
 }
 
-func (r *fakeRecord) isFailing() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.isDown || r.isFull
+func startIdle(t *testing.T, record *namesettest.Storage, parts Parts, isInUse func(Part) bool) gateway {
+	c := NewChecker(parts, isInUse, slog.New(slog.DiscardHandler))
+	return gateway{c, record.Follow(t, c)}
 }
 
-// change edits the record, then lets d pass.
-func (r *fakeRecord) change(d time.Duration, edit func()) {
-	r.mu.Lock()
-	edit()
-	r.mu.Unlock()
-	time.Sleep(d)
-	synctest.Wait()
-}
-
-// start starts the checker of a gateway that is serving and has reached its parts.
-func start(t *testing.T, record *fakeRecord, parts Parts) *Checker {
-	c := startIdle(t, record, parts, func(Part) bool { return true })
-	c.NoteServing()
-	return c
-}
-
-func startIdle(t *testing.T, record *fakeRecord, parts Parts, wasReached func(Part) bool) *Checker {
-	log := slog.New(slog.DiscardHandler)
-	c := Start(Config{
-		Record: record, Parts: parts, Revocations: NewRevocations(nil, new(policy.Remembered), log),
-		Timeout: time.Second, IsDown: record.isFailing, WasReached: wasReached, Logger: log,
-	})
-	t.Cleanup(func() { _ = c.Close() })
-	return c
-}
-
-func wantRecorded(t *testing.T, when string, record *fakeRecord, want ...string) {
+func wantRecorded(t *testing.T, when string, record *namesettest.Storage, want ...string) {
 	t.Helper()
 	if got, _ := record.InUse(t.Context()); !slices.Equal(got, want) {
 		t.Errorf("%s: the store has %q, want %q", when, got, want)
 	}
 }
 
-func wantMissing(t *testing.T, when string, c *Checker, want ...Part) {
+func wantMissing(t *testing.T, when string, c gateway, want ...Part) {
 	t.Helper()
 	if got := c.Missing(); !slices.Equal(got, want) {
 		t.Errorf("%s: the gateway lacks %v, want %v", when, got, want)
@@ -126,14 +97,14 @@ func wantMissing(t *testing.T, when string, c *Checker, want ...Part) {
 
 func TestChecker_AddedSettingStopsNoRunningGateway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{}
+		record := &namesettest.Storage{}
 		withoutRegistry := Parts{Unset: []Part{History, Registry}}
 		running := start(t, record, withoutRegistry)
 		start(t, record, Parts{Used: []Part{Registry}}).CatchUp(t.Context())
 
 		later := start(t, record, withoutRegistry)
 		wantMissing(t, "started after the rollout began", later, Registry)
-		record.change(renewInterval, func() {})
+		record.Change(nameset.RereadInterval, func() {})
 		wantMissing(t, "started before the rollout", running)
 
 		if got := running.Warnings(); len(got) != 1 || !strings.Contains(got[0], "GATEWAY_REGISTRY: not set") || !strings.Contains(got[0], "next start") {
@@ -147,37 +118,37 @@ func TestChecker_AddedSettingStopsNoRunningGateway(t *testing.T) {
 
 func TestChecker_RecordsOnlyWhatTheGatewayHasServedWith(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{}
+		record := &namesettest.Storage{}
 		var hasRegistry atomic.Bool
 		c := startIdle(t, record, Parts{Used: []Part{History, Registry}}, func(part Part) bool { return part == History || hasRegistry.Load() })
-		record.change(time.Hour, func() {})
+		record.Change(time.Hour, func() {})
 		wantRecorded(t, "before serving", record)
 
-		record.change(time.Second, c.NoteServing)
+		record.Change(time.Second, c.NoteServing)
 		wantRecorded(t, "serving without the registry", record, History.Name)
 
 		refusing := start(t, record, Parts{Used: []Part{Registry}, Unset: []Part{History}})
 		refusing.CatchUp(t.Context())
 		wantRecorded(t, "after a gateway that refuses requests has reached the registry", record, History.Name)
 
-		record.change(time.Second, func() { hasRegistry.Store(true) })
+		record.Change(time.Second, func() { hasRegistry.Store(true) })
 		wantRecorded(t, "serving with both", record, History.Name, Registry.Name)
 	})
 }
 
 func TestChecker_ChecksAsSoonAsTheStoreAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{names: []string{History.Name, "of a later release"}, isDown: true}
+		record := &namesettest.Storage{Names: []string{History.Name, "of a later release"}, IsDown: true}
 		unset := Parts{Unset: []Part{History, Registry}}
 		waiting := start(t, record, unset)
 		probed := start(t, record, unset)
-		record.change(time.Minute+time.Millisecond, func() { record.reads = 0 })
+		record.Change(time.Minute+time.Millisecond, func() { record.Reads = 0 })
 		wantMissing(t, "while the store is down", waiting)
-		if record.reads != 12 {
-			t.Errorf("two gateways made %d attempts in a minute of the outage, want 12", record.reads)
+		if record.Reads != 12 {
+			t.Errorf("two gateways made %d attempts in a minute of the outage, want 12", record.Reads)
 		}
 
-		record.change(0, func() { record.isDown = false })
+		record.Change(0, func() { record.IsDown = false })
 		probed.CatchUp(t.Context())
 		wantMissing(t, "after a readiness check", probed, History)
 
@@ -188,15 +159,15 @@ func TestChecker_ChecksAsSoonAsTheStoreAnswers(t *testing.T) {
 
 func TestChecker_KeepsRecording(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{names: []string{History.Name}, isFull: true}
+		record := &namesettest.Storage{Names: []string{History.Name}, IsFull: true}
 		wantMissing(t, "on a full store", start(t, record, Parts{Unset: []Part{History}}), History)
 		start(t, record, Parts{Used: []Part{Registry}})
 
 		time.Sleep(time.Hour)
-		record.change(time.Second, func() { record.isFull = false })
-		wantRecorded(t, "a second after the store got space", record, History.Name, Registry.Name)
+		record.Change(10*time.Second, func() { record.IsFull = false })
+		wantRecorded(t, "ten seconds after the store got space", record, History.Name, Registry.Name)
 
-		record.change(renewInterval, func() { record.names = nil })
+		record.Change(nameset.RereadInterval, func() { record.Names = nil })
 		wantRecorded(t, "a minute after the store lost its data", record, Registry.Name)
 	})
 }

@@ -49,10 +49,9 @@ type Backend interface {
 	// import may be partially applied and is safe to retry.
 	Import(ctx context.Context, s Snapshot) error
 
-	// These methods implement inuse.Record.
+	// These methods implement nameset.Storage.
 	InUse(ctx context.Context) ([]string, error)
 	AddInUse(ctx context.Context, names ...string) error
-	RemoveInUse(ctx context.Context, names ...string) error
 
 	// Batches returns the combined counters of the store's batchers.
 	Batches() batcher.Stats

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
-// InUse implements inuse.Record. It doesn't migrate the tables, so it also works on a full or read-only database.
+// InUse implements nameset.Storage. It doesn't migrate the tables, so it also works on a full or read-only database.
 func (s *pgStore) InUse(ctx context.Context) (names []string, err error) {
 	var b pgx.Batch
 	b.Queue(`SELECT ARRAY(SELECT name FROM gateway_locks.in_use)`).QueryRow(func(row pgx.Row) error { return row.Scan(&names) })
@@ -25,17 +25,10 @@ func (s *pgStore) InUse(ctx context.Context) (names []string, err error) {
 	return names, err
 }
 
-// AddInUse implements inuse.Record.
+// AddInUse implements nameset.Storage.
 func (s *pgStore) AddInUse(ctx context.Context, names ...string) error {
 	var b pgx.Batch
 	// The fixed order keeps gateways that add the same names from deadlocking.
 	b.Queue(`INSERT INTO gateway_locks.in_use SELECT unnest($1::text[]) ORDER BY 1 ON CONFLICT DO NOTHING`, names)
-	return s.send(ctx, &b)
-}
-
-// RemoveInUse implements inuse.Record.
-func (s *pgStore) RemoveInUse(ctx context.Context, names ...string) error {
-	var b pgx.Batch
-	b.Queue(`DELETE FROM gateway_locks.in_use WHERE name = ANY($1::text[])`, names)
 	return s.send(ctx, &b)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/setup/inuse"
+	"github.com/project-locks/gateway/internal/storage/nameset"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -54,7 +55,9 @@ type Admission struct {
 	Stamps   *stamp.Signer      // issues and accepts stamps; nil if usage isn't shared
 	Registry *registry.Registry // the customer registry; if nil, API keys from the registry are refused
 	Traffic  *traffic.Monitor   // detects failing routes and locked-out customers; may be nil
-	InUse    *inuse.Checker     // reports a missing audit history or registry; may be nil
+	InUse    *inuse.Checker     // reports missing settings; may be nil
+
+	StoredNames *nameset.Follower // is told when requests arrive; may be nil
 
 	// OnCredential, if not nil, is called with each valid credential and the request's arrival time. It must not block.
 	OnCredential func(p auth.Principal, revoked bool, at time.Time)

@@ -1,8 +1,6 @@
 package admission
 
 import (
-	"slices"
-
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/protocol"
@@ -11,10 +9,10 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
-// checkInUse refuses a request if the gateway lacks an audit history or registry that other gateways on its store use.
+// checkInUse refuses a request if the gateway lacks a setting that other gateways on its store use.
 // Renewals and releases pass, so that the mistake costs no holder its lock.
 func (a *Admission) checkInUse(r *request.Record) error {
-	a.InUse.NoteServing() // an embedded gateway has no other way to know that it's serving
+	a.StoredNames.NoteServing() // an embedded gateway has no other way to know that it's serving
 
 	missing := a.InUse.Missing()
 	if len(missing) == 0 || r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() {
@@ -23,12 +21,14 @@ func (a *Admission) checkInUse(r *request.Record) error {
 	return missingSettingProblem(missing[0])
 }
 
-// UnlessRegistryIsMissing returns err, the reason for refusing a lock request's caller. If the gateway lacks the
-// registry, it returns a 503 instead. The registry may know the key or the project, and a holder that gets 401 or 403
-// gives up its lock instead of retrying at another gateway.
-func (a *Admission) UnlessRegistryIsMissing(err error) error {
-	if slices.Contains(a.InUse.Missing(), inuse.Registry) {
-		return missingSettingProblem(inuse.Registry)
+// UnlessSettingIsMissing returns err, the reason for refusing a lock request's caller. If the gateway lacks the registry
+// or the policy, it returns a 503 instead. Those may know the key, its issuer or the project, and a holder that gets 401
+// or 403 gives up its lock instead of retrying at another gateway.
+func (a *Admission) UnlessSettingIsMissing(err error) error {
+	for _, part := range a.InUse.Missing() {
+		if part == inuse.Registry || part == inuse.Policy {
+			return missingSettingProblem(part)
+		}
 	}
 	return err
 }

@@ -58,6 +58,7 @@ func dev(ctx context.Context, env cli.Env, f devFlags, _ []string) error {
 			"unset the variable or use gateway serve")
 	}
 
+	settings.IsDev = true
 	settings.RegistryIsDevDefault = input.Clean(env.Environ["GATEWAY_REGISTRY"]) == ""
 	if sharesDataDir(env, settings) {
 		env.Warn([]string{"another gateway is using " + settings.Registry.Path + ", so this one has no registry; " +

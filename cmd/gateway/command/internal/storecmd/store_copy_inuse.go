@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// copyInUse copies the record of whether the gateways use a separate audit history or a registry. Those settings are
-// most likely to be forgotten during a move. The same record holds the remembered revocations.
+// copyInUse copies the record of the settings in use, which are most likely to be forgotten during a move. The same
+// record holds the revoked keys.
 func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) error {
 	source := backend.Of(from)
 	target := backend.Of(to)
@@ -27,8 +27,7 @@ func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) er
 		return err
 	}
 
-	all := inuse.Parts{Unset: []inuse.Part{inuse.History, inuse.Registry}}
-	for _, part := range all.Missing(names) {
+	for _, part := range inuse.Recorded(names) {
 		fmt.Fprintf(progress, "note: Gateways on FROM have used %s, so gateways on TO must set it too.\n", part.Variable)
 	}
 	return nil

@@ -1,4 +1,4 @@
-package inuse
+package revocations
 
 import (
 	"fmt"
@@ -12,6 +12,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/policy"
+	"github.com/project-locks/gateway/internal/storage/nameset"
+	"github.com/project-locks/gateway/internal/storage/nameset/namesettest"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -27,17 +29,17 @@ func revoking(keyIDs string) string {
 	return fmt.Sprintf("projects: {%s: {revoked_keys: [%s]}}", shop, keyIDs)
 }
 
-// gateway connects a policy file, its Revocations and a Checker as a real gateway does.
+// gateway connects a policy file, its Set and a store as a real gateway does.
 type gateway struct {
-	*Checker
+	*nameset.Follower
 	t           *testing.T
 	path        string
 	file        *policy.File
-	revocations *Revocations
+	revocations *Set
 	log         testkit.Log
 }
 
-func openGateway(t *testing.T, record *fakeRecord, text string) *gateway {
+func openGateway(t *testing.T, record *namesettest.Storage, text string) *gateway {
 	g := &gateway{t: t}
 	if text != noFile {
 		g.path = filepath.Join(t.TempDir(), "policy.yaml")
@@ -55,14 +57,14 @@ func openGateway(t *testing.T, record *fakeRecord, text string) *gateway {
 		t.Fatal(err)
 	}
 
-	g.revocations = NewRevocations(g.file.Current(), &g.file.Remembered, g.log.Logger())
-	g.Checker = Start(Config{Record: record, Revocations: g.revocations, Timeout: time.Second, IsDown: record.isFailing, Logger: g.log.Logger()})
+	g.revocations = New(g.file.Current(), &g.file.Remembered)
+	g.Follower = record.Follow(t, g.revocations)
 	t.Cleanup(g.stop)
 	return g
 }
 
 // serve starts a gateway and waits until it has written its changes.
-func serve(t *testing.T, record *fakeRecord, text string) *gateway {
+func serve(t *testing.T, record *namesettest.Storage, text string) *gateway {
 	g := openGateway(t, record, text)
 	g.NoteServing()
 	g.CatchUp(t.Context())
@@ -107,7 +109,7 @@ func (g *gateway) wantRevoked(when, want string) {
 
 func TestRevocations_OutliveTheEntryAndTheFile(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{}
+		record := &namesettest.Storage{}
 		running := serve(t, record, noFile)
 		g := serve(t, record, revoking("a"))
 		g.reload(revoking("a, b"))
@@ -117,145 +119,136 @@ func TestRevocations_OutliveTheEntryAndTheFile(t *testing.T) {
 		g.wantRevoked("after deleting the entry", "ab")
 		serve(t, record, noEntry).wantRevoked("started without the entry", "ab")
 
-		record.change(renewInterval, func() {})
+		record.Change(nameset.RereadInterval, func() {})
 		running.wantRevoked("on a gateway that was already running", "ab")
 	})
 }
 
-func TestRevocations_ForgetKeysThatAnEntryNoLongerLists(t *testing.T) {
-	for name, c := range map[string]struct {
-		takeOff      func(g *gateway, record *fakeRecord) *gateway
-		wantsWarning bool // a reload's own log line names the keys that it takes off a list
-	}{
-		"reload": {takeOff: func(g *gateway, _ *fakeRecord) *gateway {
+func TestRevocations_SurviveARollback(t *testing.T) {
+	for name, rollBack := range map[string]func(g *gateway, record *namesettest.Storage) *gateway{
+		"reload": func(g *gateway, _ *namesettest.Storage) *gateway {
 			g.reload(revoking("a"))
 			return g
-		}},
-		"restart": {wantsWarning: true, takeOff: func(g *gateway, record *fakeRecord) *gateway {
+		},
+		"restart": func(g *gateway, record *namesettest.Storage) *gateway {
 			g.stop()
 			return serve(g.t, record, revoking("a"))
-		}},
-		"new entry": {wantsWarning: true, takeOff: func(g *gateway, _ *fakeRecord) *gateway {
+		},
+		"new entry": func(g *gateway, _ *namesettest.Storage) *gateway {
 			g.reload(noEntry)
 			g.reload(revoking("a"))
 			return g
-		}},
+		},
+		"another gateway with an older file": func(g *gateway, record *namesettest.Storage) *gateway { return serve(g.t, record, revoking("")) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				record := &fakeRecord{}
+				record := &namesettest.Storage{}
 				first := serve(t, record, revoking("a, b"))
-				other := serve(t, record, noFile)
 
-				g := c.takeOff(first, record)
-				g.wantRevoked("after taking b off the list", "a")
-				if warned := g.log.Count("level=WARN", shop.String()) > 0; warned != c.wantsWarning {
-					t.Errorf("got the log %q, want a warning that names the project: %t", g.log.String(), c.wantsWarning)
-				}
+				g := rollBack(first, record)
+				g.wantRevoked("after taking b off the list", "ab")
 
-				g.reload(noEntry)
-				record.change(2*renewInterval, func() {})
-				g.wantRevoked("after deleting the entry too", "a")
-				other.wantRevoked("on a gateway without the file", "a")
+				record.Change(2*nameset.RereadInterval, func() {})
+				g.stop()
+				first.stop()
+				serve(t, record, revoking("")).wantRevoked("started after all others have stopped", "ab")
 			})
 		})
 	}
 }
 
-func TestRevocations_SurviveGatewaysWithOtherFiles(t *testing.T) {
+func TestRevocations_AreStoredOnlyByAServingGateway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{}
-		g := serve(t, record, revoking("a"))
-		other := serve(t, record, revoking("b"))
-		other.wantRevoked("with an entry of its own", "b")
+		record := &namesettest.Storage{}
+		failed := openGateway(t, record, revoking("a"))
+		record.Change(2*nameset.RereadInterval, func() {})
+		failed.stop()
+		serve(t, record, noFile).wantRevoked("after a failed start with the wrong file", "")
 
-		record.change(2*renewInterval, func() {})
-		other.reload(revoking("b, c"))
-		serve(t, record, noFile).wantRevoked("after both gateways have synced", "abc")
-
-		serve(t, record, revoking("b, c"))
-		g.reload(noEntry)
-		serve(t, record, noFile).wantRevoked("after deleting the entry just after another gateway's start", "abc")
-
-		openGateway(t, record, revoking("")).stop()
-		serve(t, record, noFile).wantRevoked("after a failed start with an old file", "abc")
+		brief := openGateway(t, record, revoking("b"))
+		brief.NoteServing()
+		brief.stop()
+		serve(t, record, noFile).wantRevoked("after a gateway has served for a moment", "b")
 	})
 }
 
 func TestRevocations_CatchUpAfterAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{}
+		record := &namesettest.Storage{}
 		g := serve(t, record, revoking("a, b"))
 
-		record.change(0, func() { record.isDown = true })
+		record.Change(0, func() { record.IsDown = true })
 		late := serve(t, record, noFile)
 		g.reload(revoking("a, c"))
 		g.reload(noEntry)
-		g.wantRevoked("while the store is down", "ac")
+		g.wantRevoked("while the store is down", "abc")
 
-		record.change(0, func() { record.isDown = false })
+		record.Change(0, func() { record.IsDown = false })
 		g.CatchUp(t.Context())
 		late.CatchUp(t.Context())
-		late.wantRevoked("after the readiness check of a gateway that started in the outage", "ac")
+		late.wantRevoked("after the readiness check of a gateway that started in the outage", "abc")
 	})
 }
 
-func TestRevocations_AreRestoredIfTheStoreLosesThem(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{}
-		serve(t, record, revoking("a")).stop()
-		g := serve(t, record, noFile)
+func TestRevocations_AreWrittenBack(t *testing.T) {
+	for name, trigger := range map[string]func(*gateway){
+		"within a minute": func(*gateway) { time.Sleep(nameset.RereadInterval + time.Second) },
+		"at shutdown":     (*gateway).stop,
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				record := &namesettest.Storage{}
+				serve(t, record, revoking("a, b")).stop()
+				g := serve(t, record, noFile)
 
-		record.change(0, func() { record.names = nil })
-		serve(t, record, revoking("b")).stop()
-		record.change(renewInterval, func() {})
-		g.wantRevoked("a minute after the loss", "ab")
-		serve(t, record, noFile).wantRevoked("started a minute after the loss", "ab")
-	})
+				record.Change(12*time.Second, func() { record.Names = nil })
+				serve(t, record, revoking("c")).stop()
+				trigger(g)
+				serve(t, record, noFile).wantRevoked("started after the store lost a and b", "abc")
+			})
+		})
+	}
 }
 
 func TestRevocations_ReportWhatTheStoreLacks(t *testing.T) {
 	wantErr := func(g *gateway, when, want string) {
 		g.t.Helper()
-		if got := fmt.Sprint(g.revocations.Err()); !strings.Contains(got, want) {
+		if got := fmt.Sprint(g.revocations.Err(g.WriteErr())); !strings.Contains(got, want) {
 			g.t.Errorf("%s: got the error %s, want %s", when, got, want)
 		}
 	}
 
 	synctest.Test(t, func(t *testing.T) {
-		var others []policy.RevokedKey
-		for i := range uint64(MaxRevocations - 1) {
-			others = append(others, policy.RevokedKey{Project: uuid.UUID{3}, Digest: i})
+		var others []string
+		for i := range uint64(MaxStored - 1) {
+			others = append(others, nameOf(policy.RevokedKey{Project: uuid.UUID{3}, Digest: i}))
 		}
-		record := &fakeRecord{names: namesOf(others), isFull: true}
+		record := &namesettest.Storage{Names: others, IsFull: true}
 
 		g := serve(t, record, revoking("a"))
 		wantErr(g, "after one failed write", "<nil>")
-		record.change(outageDelay, func() {})
+		record.Change(10*time.Second, func() {})
 		wantErr(g, "while writes keep failing", "writing them failed")
-		record.change(outageDelay, func() { record.isFull = false })
+		record.Change(10*time.Second, func() { record.IsFull = false })
 		wantErr(g, "with the last key that fits", "<nil>")
 
 		g.reload(revoking("a, b"))
 		wantErr(g, "with one key too many", "lacks 1")
-		g.reload(revoking("b"))
-		wantErr(g, "after taking a key off the list", "<nil>")
-
-		g.reload(revoking("b, c"))
 		g.reload(noEntry)
-		g.wantRevoked("after deleting the entry of a key that didn't fit", "bc")
+		g.wantRevoked("after deleting the entry of a key that didn't fit", "ab")
 		wantErr(g, "after deleting that entry", "lacks 1")
 	})
 }
 
 func TestRevocations_StoreOnlyDigests(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		record := &fakeRecord{}
+		record := &namesettest.Storage{}
 		serve(t, record, revoking("abc"))
 
 		want := "revoked:" + shop.String() + ":ba7816bf8f01cfea" // the start of SHA-256's test vector
-		if got, _ := record.InUse(t.Context()); len(got) != 2 || got[1] != want {
-			t.Errorf("the store has %q, want a marker and %q", got, want)
+		if got, _ := record.InUse(t.Context()); len(got) != 1 || got[0] != want {
+			t.Errorf("the store has %q, want only %q", got, want)
 		}
 	})
 }
