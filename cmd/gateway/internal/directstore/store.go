@@ -3,6 +3,7 @@
 package directstore
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"os"
@@ -11,7 +12,9 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
 	"github.com/project-locks/gateway/stores"
 )
 
@@ -37,4 +40,21 @@ func OpenExisting(settings configs.Settings) (store.Store, error) {
 		}
 	}
 	return Open(settings)
+}
+
+// ReadNames returns the store's record of revoked keys and of the settings in use. It changes nothing in the store.
+func ReadNames(ctx context.Context, settings configs.Settings) ([]string, error) {
+	if file := settings.Store.Path; file != "" {
+		return boltstore.ReadInUse(file)
+	}
+
+	s, err := OpenWith(settings, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close() //nolint:errcheck // only read
+
+	ctx, cancel := context.WithTimeout(ctx, settings.StoreTimeout)
+	defer cancel()
+	return backend.Of(s).InUse(ctx)
 }

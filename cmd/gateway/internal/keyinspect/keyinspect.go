@@ -33,6 +33,9 @@ type Result struct {
 	// RegistryUnseen is true if the registry couldn't be read, so the result may miss a revocation or suspension.
 	RegistryUnseen bool `json:"registry_unseen,omitempty"`
 
+	// StoreUnseen is true if the key is otherwise valid but the store wasn't read, so the result may miss a revocation.
+	StoreUnseen bool `json:"store_unseen,omitempty"`
+
 	// ClaimedSubject is the "sub" claim of a refused token. It's set only if the policy lists the token's issuer, so
 	// that users can compare the claim with that issuer's rules. The claim is unverified and may be forged.
 	ClaimedSubject string `json:"claimed_subject,omitempty"`

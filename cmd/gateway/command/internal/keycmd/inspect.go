@@ -3,6 +3,7 @@ package keycmd
 import (
 	"context"
 	"encoding/json"
+	"errors"
 
 	"github.com/spf13/pflag"
 
@@ -18,7 +19,7 @@ type inspectFlags struct {
 }
 
 func (f *inspectFlags) declare(flags *pflag.FlagSet) {
-	flags.StringVar(&f.data, "data", "", "verify with the secret and the registry that gateway dev created in this directory")
+	flags.StringVar(&f.data, "data", "", "verify with the secret, the registry and the store that gateway dev created in this directory")
 }
 
 // keyInspect implements "gateway key inspect". It reads a credential from stdin and prints what it allows as JSON. It
@@ -35,6 +36,7 @@ func keyInspect(ctx context.Context, env cli.Env, f inspectFlags, _ []string) er
 	}
 
 	projects := projectlookup.Load(ctx, settings)
+	storeErr := projects.AddStoredRevocations(ctx, settings)
 	result, err := keyinspect.Inspect(settings, projects, credential)
 	if err != nil {
 		return err
@@ -43,6 +45,10 @@ func keyInspect(ctx context.Context, env cli.Env, f inspectFlags, _ []string) er
 	result.RegistryUnseen = projects.RegistryErr != nil
 	env.Warn(projects.UnreadableWarnings())
 	env.Warn(keyinspect.AdoptedKeyWarnings(projects, []byte(credential)))
+	if mayBeRevoked := result.Valid && result.KeyID != ""; mayBeRevoked && storeErr != nil {
+		result.StoreUnseen = true
+		env.Warn([]string{unseenStoreWarning(storeErr)})
+	}
 
 	out := json.NewEncoder(env.Stdout)
 	out.SetIndent("", "  ")
@@ -50,4 +56,12 @@ func keyInspect(ctx context.Context, env cli.Env, f inspectFlags, _ []string) er
 		return err
 	}
 	return cli.ExitCode(1)
+}
+
+func unseenStoreWarning(err error) string {
+	warning := err.Error() + ", so the result is wrong if another version of the policy file has revoked this key"
+	if errors.Is(err, projectlookup.ErrNoStore) {
+		return warning + "; to check, set GATEWAY_STORE to the same value as on your gateway"
+	}
+	return warning + "; to check, send a request with it"
 }
