@@ -39,6 +39,7 @@ type Flood struct {
 	KnownKey    bool // refused by the gateway, but the credential's owner is known
 	Succeeded   bool // successful requests with an anon key or no credential, in a strict log
 	Interrupted bool // the events are interrupted responses rather than new requests
+	Duplicate   bool // see audit.Event.Duplicate
 
 	EndedBy string // which side ended the streams; set only for end events
 
@@ -160,7 +161,7 @@ func (l *Log) summary(flood Flood, requests int64) *audit.Entry {
 	summary := audit.Event{
 		Summary:  fmt.Sprintf("%d more %s in the last %d s", requests, flood.describe(), floodPeriod/time.Second),
 		Requests: requests, Time: time.Now(), Gateway: l.config.Gateway,
-		ProjectID: flood.ProjectID, Operation: flood.Operation, Status: flood.Status, EndedBy: flood.EndedBy,
+		ProjectID: flood.ProjectID, Operation: flood.Operation, Status: flood.Status, EndedBy: flood.EndedBy, Duplicate: flood.Duplicate,
 	}
 
 	if flood.Interrupted {

@@ -93,7 +93,7 @@ func (l *Log) AddOverQuota(e audit.Event, caller Caller) {
 func (l *Log) AddAnonymous(e audit.Event, caller Caller) Destination {
 	flood := Flood{
 		Operation: e.Operation, Status: e.Status, Interrupted: e.Code == eventcode.Incomplete, EndedBy: e.EndedBy,
-		logged: true, anonymous: true,
+		Duplicate: e.Duplicate, logged: true, anonymous: true,
 	}
 
 	destination := l.ChooseDestination(flood, caller, LogOnly)

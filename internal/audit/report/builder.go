@@ -188,6 +188,8 @@ func (b *Builder) caveats(source Source, unknownIsVague bool) (all []string) {
 	omits := b.matcher.omits(source)
 	addIf(source.OmitsAll, "%s", omits)
 	addIf(omits != "" && !source.OmitsAll, "%s Until then, reports show only error counts, without latencies, percentages or peaks.", omits)
+	lacksOriginals := b.matcher.lacksOriginals(source)
+	addIf(lacksOriginals != "", "%s", lacksOriginals)
 	all = append(all, b.matcher.successes.caveats(source)...)
 	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", humanize.Quantity(b.sampled, "request"), UseTheLog)
 	all = slices.Concat(all, source.Losses)

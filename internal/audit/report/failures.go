@@ -38,7 +38,7 @@ func NewFailures(ignoredRoutes map[string]bool) *Failures {
 // Add counts an event if it describes failed requests.
 func (f *Failures) Add(entry *audit.Entry) {
 	switch e := &entry.Event; {
-	case e.Operation != audit.Forward, isInterrupted(e), f.ignoredRoutes[e.Route]:
+	case e.Operation != audit.Forward, e.Duplicate, isInterrupted(e), f.ignoredRoutes[e.Route]:
 	case isSummary(e):
 		f.addSummary(e)
 	case hasFailed(e):

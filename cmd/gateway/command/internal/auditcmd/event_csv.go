@@ -24,7 +24,7 @@ var eventColumns = []string{
 	"client", "gateway", "limit", "upstream_ms", "queue_ms", "plan", "user_agent", "begins",
 	"client_request_id", "upstream_request_id", "trace_id",
 	"ended_by", "first_byte_ms", "total_ms", "bytes_sent", "bytes_received",
-	"limit_group", "cost_estimated",
+	"limit_group", "cost_estimated", "duplicate",
 }
 
 // eventCSV prints events as CSV.
