@@ -64,6 +64,27 @@ func (s *server) wantCredits(when string, m *Meter, today, thisMonth int64) {
 	synctest.Wait()
 }
 
+func TestBalance_IncludesAnticipatedUsageOnce(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		s.allowed = Allowance{PerMonth: Amount{Credits: 100}}
+		front, app := s.gateway(), s.gateway()
+		s.wantCredits("at first", app, 0, 0)
+
+		for spent := int64(1); spent <= 40; spent++ {
+			app.Anticipate(billing, Amount{Credits: 1}, Amount{})
+			charge(front, 1)
+			sleep(700 * time.Millisecond)
+			s.wantCredits(fmt.Sprintf("after %d requests", spent), app, spent, spent)
+		}
+
+		app.Anticipate(billing, Amount{Credits: 9}, Amount{})
+		sleep(anticipationTime + 2*writeInterval)
+		app.Balance(billing, 0) // triggers a refresh
+		sleep(2 * writeInterval)
+		s.wantCredits("after usage that was anticipated but never recorded", app, 40, 40)
+	})
+}
+
 // pause stops all gateways and sleeps until the given time. Their ticks would make it slow to simulate weeks.
 func (s *server) pause(until string) {
 	for _, m := range s.gateways {
