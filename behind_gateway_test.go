@@ -3,9 +3,17 @@ package gateway_test
 import (
 	"cmp"
 	"context"
+	"encoding/json"
+	"maps"
 	"net"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,7 +21,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
+	needs "github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/audit/report"
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
@@ -28,31 +39,60 @@ func newSiteOn(t *testing.T, store, policy string, env ...string) *site {
 	return newSiteWith(t, policy, gateway.Config{Stores: stores.FromSettings, Env: env})
 }
 
-// chain is a gateway in front of a protected app.
+// chain is a gateway in front of a protected app. A proxy between them removes the path prefix /outer.
 type chain struct {
 	front, app *site
 	stop       func()           // stops both, which saves their usage
 	arrived    chan http.Header // the headers of each request, as they reached the app
 }
 
-func startChain(t *testing.T, frontStore, frontPolicy, appStore, appPolicy string) chain {
+// startRelay starts a proxy that removes the path prefix /outer. It responds to /echo itself, with the request's headers.
+func startRelay(t *testing.T, upstream string) string {
+	target, err := url.Parse(upstream)
+	must(t, err)
+	proxy := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }}
+
+	relay := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Path == "/echo":
+			maps.Copy(w.Header(), r.Header)
+			w.Header().Set("Stamp", r.Header.Get(protocol.HeaderCounted))
+		case strings.HasPrefix(r.URL.Path, "/outer/"):
+			http.StripPrefix("/outer", proxy).ServeHTTP(w, r)
+		default:
+			proxy.ServeHTTP(w, r)
+		}
+	}))
+	t.Cleanup(relay.Close)
+	return relay.URL
+}
+
+func startChain(t *testing.T, frontStore, frontPolicy, appStore, appPolicy string, frontEnv ...string) chain {
 	c := chain{app: newSiteOn(t, appStore, appPolicy), arrived: make(chan http.Header, 100)}
 	app := newApp(fiber.Config{Immutable: true})
 	app.Use(func(ctx *fiber.Ctx) error {
 		c.arrived <- ctx.GetReqHeaders()
-		return ctx.Next()
+		err := ctx.Next()
+		if ctx.Query("fallback") != "" {
+			return ctx.Status(http.StatusOK).SendString("content")
+		}
+		return err
 	})
 	c.app.Protect(app)
 	app.Use(func(ctx *fiber.Ctx) error {
 		if stamp := ctx.Get(protocol.HeaderCounted); stamp != "" {
 			t.Errorf("the app's handlers got the stamp %q, want it removed", stamp)
 		}
+		if receipt := ctx.Query("receipt"); receipt != "" {
+			ctx.Set(protocol.HeaderCounted, receipt)
+		}
 		return ctx.Next()
 	})
+	app.Use("/guarded", c.app.GuardFor(needs.Requirement{Roles: []auth.Kind{auth.ServiceRole}}))
 	addAPI(app)
 	c.app.url = serveApp(t, app)
 
-	c.front = newSiteOn(t, frontStore, frontPolicy, "GATEWAY_UPSTREAM="+c.app.url)
+	c.front = newSiteOn(t, frontStore, frontPolicy, append(frontEnv, "GATEWAY_UPSTREAM="+startRelay(t, c.app.url))...)
 	public, admin := listen(t), listen(t)
 	c.front.url = "http://" + public.Addr().String()
 
@@ -74,6 +114,8 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 		open    = "routes: {/: {auth: off}}"
 		free    = "routes: {/: {auth: required}}"
 		priced  = "routes: {/: {cost: 10}}"
+		cheap   = "routes: {/: {cost: 3}}"
+		metered = "routes: {/: {cost: 5, cost_header: X-Cost}}"
 		ok      = http.StatusOK
 		limited = http.StatusTooManyRequests
 	)
@@ -88,7 +130,7 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 		wantBill   bill
 	}{
 		{name: "price", front: priced, want: twice, wantBill: bill{Requests: 2, Credits: 20}},
-		{name: "reported price", front: "routes: {/: {cost: 5, cost_header: X-Cost}}", line: "GET /a?cost=7", want: twice, wantBill: bill{Requests: 2, Credits: 14}},
+		{name: "reported price", front: metered, line: "GET /a?cost=7", want: twice, wantBill: bill{Requests: 2, Credits: 14}},
 		{name: "failure", front: priced, line: "GET /a?fail=500", want: []int{500}, wantBill: bill{Requests: 1, Failed: 1}},
 		{name: "empty query", front: priced, line: "GET /a%20b??", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
 		{name: "rate limit", front: with("requests_per_hour: 2", free), want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1}},
@@ -105,23 +147,56 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 		{name: "open at the gateway", front: open, app: priced, want: twice, wantBill: bill{Requests: 2, Credits: 20}},
 		{name: "unbilled at the gateway", front: "routes: {/: {billable: false}}", app: priced, want: twice, wantBill: bill{Requests: 2, Credits: 20}},
 		{name: "only the app has a price", front: free, app: priced, want: twice, wantBill: bill{Requests: 2, Credits: 20}},
-		{name: "the gateway's price wins", front: priced, app: "routes: {/: {cost: 3}}", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
-		{name: "the app checks credentials", front: free, app: "routes: {/: {auth: service_role}}", want: []int{403}, wantBill: bill{Requests: 1}},
+		{name: "the gateway's price wins", front: priced, app: cheap, want: twice, wantBill: bill{Requests: 2, Credits: 20}},
+		{name: "the gateway's lower price wins", front: cheap, app: priced, want: twice, wantBill: bill{Requests: 2, Credits: 6}},
+
+		{name: "changed URL", front: priced, line: "GET /outer/a", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
+		{
+			name: "changed URL with a limit", front: with("requests_per_hour: 2", free), app: with("requests_per_hour: 2", priced), line: "GET /outer/a",
+			want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1, Credits: 20},
+		},
+		{name: "changed URL, cheaper in the app", front: priced, app: cheap, line: "GET /outer/a", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
+		{name: "changed URL, dearer in the app", front: cheap, app: priced, line: "GET /outer/a", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
+		{
+			name: "changed URL, dearer error", front: cheap, app: priced, line: "GET /outer/a?fail=404",
+			want: []int{404}, wantBill: bill{Requests: 1, Credits: 10},
+		},
+		{
+			name: "changed URL, reported price", front: with("credits_per_day: 18", metered), line: "GET /outer/a?cost=7",
+			want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1, Credits: 14},
+		},
+		{
+			name: "changed URL, price reported only to the gateway", front: metered, app: priced, line: "GET /outer/a?cost=70",
+			want: twice, wantBill: bill{Requests: 2, Credits: 140},
+		},
+
+		{name: "the app checks credentials", front: priced, app: "routes: {/: {auth: service_role}}", want: []int{403, 403}},
+		{name: "a guard refuses", front: priced, line: "GET /guarded", want: []int{403, 403}},
+		{name: "a handler refuses", front: priced, line: "GET /a?fail=429", want: []int{limited}, wantBill: bill{Requests: 1, Credits: 10}},
+		{name: "middleware replaces a refusal", front: priced, line: "GET /guarded?fallback=1", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
+		{
+			name: "only the app has a request quota", front: priced, app: with("requests_per_day: 2", priced),
+			want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1, Credits: 20},
+		},
+		{
+			name: "the app's quota meets the gateway's price", front: priced, app: with("credits_per_day: 20", cheap),
+			want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1, Credits: 20},
+		},
 		{
 			name: "only the app has a limit", front: free, app: with("requests_per_hour: 2", free),
-			want: twiceThenLimited, wantBill: bill{Requests: 3, Limited: 1},
+			want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1},
 		},
 		{
 			name: "the app's limit is lower", front: with("requests_per_hour: 100", free), app: with("requests_per_hour: 2", free),
-			want: twiceThenLimited, wantBill: bill{Requests: 3, Limited: 1},
+			want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1},
 		},
 		{
 			name: "the app's quota is lower", front: with("requests_per_day: 100", free), app: with("requests_per_day: 2", free),
-			want: twiceThenLimited, wantBill: bill{Requests: 3, Limited: 1},
+			want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1},
 		},
 		{
 			name: "the gateway's credit quota meets the app's price", front: with("credits_per_day: 20", "routes: {/: {cost: 0}}"),
-			app: with("credits_per_day: 20", priced), want: twiceThenLimited, wantBill: bill{Requests: 3, Limited: 1, Credits: 20},
+			app: with("credits_per_day: 20", priced), want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1, Credits: 20},
 		},
 	}
 
@@ -138,6 +213,9 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 					response := both.front.open(cmp.Or(c.line, "GET /a"), key, nil)
 					readAll(t, response)
 					got = append(got, response.StatusCode)
+					if leaked := response.Header.Get(protocol.HeaderCounted); leaked != "" {
+						t.Errorf("the client got %s: %s, want no such header", protocol.HeaderCounted, leaked)
+					}
 				}
 				both.stop()
 
@@ -147,6 +225,136 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestBehindAGateway_AppsQuotaIsExactForConcurrentRequests(t *testing.T) {
+	t.Parallel()
+	const routes = "routes: {/: {cost: 2}}"
+	for name, store := range map[string]string{"redis": redistest.Start(t).URL(), "postgres": pgtest.Start(t).URL()} {
+		t.Run(name, func(t *testing.T) {
+			testkit.AvoidMidnight(time.Minute)
+			both := startChain(t, store, routes, store, "default: {credits_per_month: 10}\n"+routes)
+			key := both.front.Key(auth.Grant{})
+
+			var served atomic.Int64
+			var requests sync.WaitGroup
+			for range 25 {
+				requests.Go(func() {
+					response := both.front.open("GET /a", key, nil)
+					if readAll(t, response); response.StatusCode == http.StatusOK {
+						served.Add(1)
+					}
+				})
+			}
+			requests.Wait()
+			both.stop()
+
+			got := newSiteOn(t, store, "{}").billOf(both.front.Project)
+			if served.Load() != 5 || got.Requests != 5 || got.Credits != 10 {
+				t.Errorf("25 requests at 2 credits, with a quota of 10: served %d and billed %+v, want 5 requests and 10 credits", served.Load(), got)
+			}
+		})
+	}
+}
+
+func TestBehindAGateway_StampDoesNotPayForADearerRequest(t *testing.T) {
+	t.Parallel()
+	const policy = "routes: {/echo: {cost: 5}, /dear: {cost: 100}, /metered: {cost: 5, cost_header: X-Cost}}"
+	store := redistest.Start(t).URL()
+	both := startChain(t, store, policy, store, policy)
+	key := both.front.Key(auth.Grant{})
+
+	for _, line := range []string{"GET /dear", "GET /metered?cost=1000"} {
+		response := both.front.open("GET /echo", key, nil)
+		readAll(t, response)
+		if echoed := response.Header.Get(protocol.HeaderCounted); echoed != "" {
+			t.Errorf("the client got the echoed header %s: %s, want it removed", protocol.HeaderCounted, echoed)
+		}
+
+		id := response.Header.Get(protocol.HeaderRequestID)
+		both.app.want(http.StatusOK, line, key, protocol.HeaderCounted, response.Header.Get("Stamp"), protocol.HeaderRequestID, id)
+	}
+	both.stop()
+
+	if got := newSiteOn(t, store, "{}").billOf(both.front.Project).Credits; got != 5+100+5+1000 {
+		t.Errorf("two requests at 5 credits, and their stamps on requests at 100 and 1000: got %d credits, want all of them", got)
+	}
+}
+
+func TestBehindAGateway_BillsAResponseWithAnotherRequestsReceipt(t *testing.T) {
+	t.Parallel()
+	const policy = "routes: {/: {cost: 10}}"
+	store := redistest.Start(t).URL()
+	both := startChain(t, store, policy, store, policy)
+	key, id := both.front.Key(auth.Grant{Kind: auth.AuthUser, UserID: "ann"}), uuid.NewString()
+	both.front.want(http.StatusOK, "GET /a", key) // from now on, the app adds no receipt of its own to a served request
+
+	echo := both.front.open("GET /echo", key, nil, protocol.HeaderRequestID, id)
+	readAll(t, echo)
+	refusal := both.app.open("GET /guarded", key, nil, protocol.HeaderCounted, echo.Header.Get("Stamp"), protocol.HeaderRequestID, id)
+	readAll(t, refusal)
+	receipt := refusal.Header.Get(protocol.HeaderCounted)
+	if receipt == "" {
+		t.Fatalf("a refused request with a stamp: got status %d without a receipt, want one", refusal.StatusCode)
+	}
+
+	both.front.want(http.StatusForbidden, "GET /a?fail=403&receipt="+receipt, key, protocol.HeaderRequestID, id)
+	both.stop()
+
+	if got, want := newSiteOn(t, store, "{}").billOf(both.front.Project), (bill{Requests: 3, Credits: 30}); got != want {
+		t.Errorf("three requests through the gateway, the last with a replayed receipt: got the bill %+v, want %+v", got, want)
+	}
+}
+
+func TestBehindAGateway_ReportsCountEachRequestOnce(t *testing.T) {
+	t.Parallel()
+	const open, required = "routes: {/: {auth: off}}", "routes: {/: {auth: required}}"
+	store := redistest.Start(t).URL()
+
+	for _, c := range []struct {
+		name, front, app, frontAudits string
+		isAnonymous                   bool
+	}{
+		{name: "same policy", front: required, app: required, frontAudits: "all"},
+		{name: "anonymous", front: open, app: open, frontAudits: "all", isAnonymous: true},
+		{name: "only the app knows the customer", front: open, app: required, frontAudits: "all"},
+		{name: "the gateway records only errors", front: required, app: required, frontAudits: "errors"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			both := startChain(t, store, c.front, store, c.app, "GATEWAY_AUDIT_FORWARDED="+c.frontAudits)
+			key := both.front.Key(auth.Grant{})
+			for range 3 {
+				both.front.want(http.StatusOK, "GET /a", key)
+				both.front.want(http.StatusInternalServerError, "GET /a?fail=500", key)
+			}
+			both.stop()
+
+			filters := []audit.Query{{}}
+			if !c.isAnonymous {
+				filters = append(filters, audit.Query{ProjectID: both.front.Project.String()})
+			}
+			for _, filter := range filters {
+				if got := requestsIn(t, both.front.audit.String()+both.app.audit.String(), filter); got != 6 {
+					t.Errorf("a report on both logs for the project %q: got %d requests, want 6", filter.ProjectID, got)
+				}
+			}
+		})
+	}
+}
+
+// requestsIn returns the number of requests in a traffic report on an audit log.
+func requestsIn(t *testing.T, log string, filter audit.Query) (requests int64) {
+	builder := report.NewBuilder(report.Spec{Filter: filter})
+	for line := range strings.Lines(log) {
+		var e audit.Entry
+		must(t, json.Unmarshal([]byte(line), &e.Event))
+		builder.Add(&e)
+	}
+
+	for _, row := range builder.Report(report.Source{IsFiles: true}).Table(report.OrderRequests, 100).Rows {
+		requests += row.Requests
+	}
+	return requests
 }
 
 // The app doesn't trust the gateway as a proxy, so it sees one address for all clients.
@@ -183,12 +391,16 @@ func TestBehindAGateway_BillsARequestWithAUsedStamp(t *testing.T) {
 	seen := <-both.arrived
 	replayed := []string{protocol.HeaderCounted, seen.Get(protocol.HeaderCounted), protocol.HeaderRequestID, seen.Get(protocol.HeaderRequestID)}
 	both.app.want(http.StatusOK, "GET /a", key, replayed...)
+	both.app.want(http.StatusOK, "GET /a", key, replayed...)
 	both.front.want(http.StatusOK, "GET /a", key, replayed...) // gets a new stamp instead
 	both.stop()
 
-	reader, want := newSiteOn(t, store, "{}"), bill{Requests: 3, Credits: 30}
+	reader, want := newSiteOn(t, store, "{}"), bill{Requests: 4, Credits: 40}
 	if got := reader.billOf(both.front.Project); got != want {
-		t.Errorf("a request and two replays of its stamp: got the bill %+v, want %+v", got, want)
+		t.Errorf("a request and three replays of its stamp: got the bill %+v, want %+v", got, want)
+	}
+	if got := both.app.log.Count("it has been used before"); got != 1 {
+		t.Errorf("the app logged %d warnings about the used stamp, want 1:\n%s", got, both.app.log)
 	}
 }
 

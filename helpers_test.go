@@ -49,7 +49,7 @@ func newSiteWith(t *testing.T, policy string, config gateway.Config) *site {
 
 	config.Secret = testSecret
 	config.PolicyFile = s.policyFile
-	config.Env = append(config.Env, "GATEWAY_AUDIT_FORWARDED=all")
+	config.Env = append([]string{"GATEWAY_AUDIT_FORWARDED=all"}, config.Env...)
 	config.AuditLog = s.audit
 	config.Logger = s.log.Logger()
 

@@ -35,7 +35,9 @@ func (g *Gateway) openStamps() *stamp.Signer {
 			return stampKeyRetry
 		}
 		key = stored
-		signer.SetKey([]byte(key))
+		if err := signer.SetKey([]byte(key)); err != nil {
+			g.log.Error("can't sign stamps, so an app behind a gateway will count requests twice", "error", err)
+		}
 		return stampKeyRecheck
 	}
 

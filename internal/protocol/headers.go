@@ -29,7 +29,8 @@ const HeaderRequestID = "X-Volcano-Request-Id"
 // HeaderFence names the lock that a forwarded request depends on: <lock key>=<fencing token>.
 const HeaderFence = "X-Volcano-Fence"
 
-// HeaderCounted tells an app what the gateway in front of it has counted; see package stamp.
+// HeaderCounted tells an app what the gateway in front of it has counted. In a response, it carries the app's receipt.
+// See package stamp.
 const HeaderCounted = "X-Volcano-Counted"
 
 // Headers for scheduled jobs.

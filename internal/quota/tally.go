@@ -42,6 +42,10 @@ func (k *check) writeTally(all limits) {
 	t.Project = k.Caller.Project
 	t.IsBilled = t.Project != uuid.Nil && k.Meter != nil && !k.Terms.Unbilled
 	t.IsPriced = t.IsBilled && k.Terms.Cost > 0
+	if t.IsPriced {
+		t.Cost = k.Terms.Cost
+		t.IsMetered = k.Terms.IsMetered
+	}
 
 	t.Counts = t.Counts[:0]
 	for i := range all {
@@ -59,7 +63,6 @@ func (k *check) writeTally(all limits) {
 // again, so if its limit is lower than the gateway's, it checks that limit against the gateway's count.
 func (k *check) skipCounted(all limits) (remaining limits, err error) {
 	k.account.isBilledElsewhere = k.Counted.IsBilled
-	k.account.isPricedElsewhere = k.Counted.IsPriced
 
 	size, hasBurst := k.Counted.Used(burstID)
 	k.skipsBurst = hasBurst && size <= k.Policy.Burst

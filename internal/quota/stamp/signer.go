@@ -1,12 +1,13 @@
 package stamp
 
 import (
-	"bytes"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hkdf"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
-	"encoding/binary"
-	"hash"
+	"errors"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -18,8 +19,6 @@ import (
 )
 
 const (
-	signatureSize = 16
-
 	// maxAge allows for clock skew, and for a slow upload, which an app may receive in full before it sees the stamp.
 	maxAge = time.Hour
 
@@ -29,7 +28,17 @@ const (
 	maxWords = 50_000
 )
 
-// Signer issues and accepts stamps. It does neither until it has a key. It's safe for concurrent use.
+// The reasons why Accept rejects a stamp.
+var (
+	errNoKey     = errors.New("the app hasn't reached its store since startup")
+	errMalformed = errors.New("the header is malformed")
+	errSeal      = errors.New("it wasn't signed for this store, request id and method")
+	errUnsealed  = errors.New("it's from a 0.29.0 gateway, and wasn't signed for this store, project, request id, method and URL")
+	errAge       = errors.New("its time differs from the app's clock by more than an hour")
+	errUsed      = errors.New("it has been used before")
+)
+
+// Signer issues and verifies stamps and receipts. It needs a key for that. It's safe for concurrent use.
 type Signer struct {
 	sender   uint64
 	sequence atomic.Uint64
@@ -47,47 +56,112 @@ func NewSigner() *Signer {
 	return &Signer{sender: rand.Uint64(), accepted: lru.NewUnlocked[word, uint64](maxWords)} //nolint:gosec // not a secret
 }
 
-// SetKey sets the key that the gateways and apps share.
-func (s *Signer) SetKey(key []byte) {
-	s.macs.Store(&sync.Pool{New: func() any { return &mac{hash: hmac.New(sha256.New, key)} }})
+// SetKey sets the key that the gateways and apps share. It fails only if GODEBUG=fips140=only rules out an algorithm.
+func (s *Signer) SetKey(key []byte) error {
+	sealKey, err := hkdf.Key(sha256.New, key, nil, "seal", aes.BlockSize)
+	if err != nil {
+		return err
+	}
+	block, err := aes.NewCipher(sealKey)
+	if err != nil {
+		return err
+	}
+	gcm, err := cipher.NewGCM(block)
+	if err != nil {
+		return err
+	}
+
+	s.macs.Store(&sync.Pool{New: func() any { return &mac{hash: hmac.New(sha256.New, key), gcm: gcm} }})
+	return nil
 }
 
-// HasKey reports whether SetKey has been called. s may be nil.
+// HasKey reports whether SetKey has succeeded. s may be nil.
 func (s *Signer) HasKey() bool { return s != nil && s.macs.Load() != nil }
 
-// Append appends a new stamp to b. The Signer must have a key.
-func (s *Signer) Append(b []byte, r Request, t *Tally, now time.Time) []byte {
+// borrow returns a mac, and the pool to put it back into.
+func (s *Signer) borrow() (*mac, *sync.Pool) {
 	macs := s.macs.Load()
-	m := macs.Get().(*mac) //nolint:errcheck // the pool has nothing else
-	defer macs.Put(m)
-
-	m.stamp = appendFields(m.stamp[:0], origin{sender: s.sender, sequence: s.sequence.Add(1), time: now.Unix()}, t)
-	m.stamp = append(m.stamp, m.sign(m.stamp, t.Project, r)...)
-	return base64.RawURLEncoding.AppendEncode(b, m.stamp)
+	return macs.Get().(*mac), macs //nolint:errcheck // the pool has nothing else
 }
 
-// Accept fills in t from a stamp, provided that the stamp is valid for the project's request and hasn't been accepted
-// before. Otherwise it leaves t unchanged. The Signer must have a key.
-func (s *Signer) Accept(stamp []byte, project uuid.UUID, r Request, t *Tally, now time.Time) {
-	macs := s.macs.Load()
-	m := macs.Get().(*mac) //nolint:errcheck // the pool has nothing else
+// Append issues stamp and appends it to b. The Signer must have a key.
+func (s *Signer) Append(b []byte, r Request, stamp *Stamp, now time.Time) []byte {
+	m, macs := s.borrow()
 	defer macs.Put(m)
 
-	var err error
-	if m.stamp, err = base64.RawURLEncoding.AppendDecode(m.stamp[:0], stamp); err != nil || len(m.stamp) < signatureSize {
-		return
+	stamp.origin = origin{sender: s.sender, sequence: s.sequence.Add(1), time: now.Unix()}
+	m.value = appendFields(m.value[:0], stamp)
+
+	m.seal = appendTerms(m.seal[:0], &stamp.Tally)
+	m.seal = append(m.seal, m.sealOf(stamp.origin, m.value, m.seal, r)...)
+	m.value = appendPadded(m.value, m.seal)
+
+	m.value = append(m.value, m.signatureOf(m.value, stamp.Project, r)...)
+	return base64.RawURLEncoding.AppendEncode(b, m.value)
+}
+
+// Accept fills in stamp from a header, provided that the header is valid for the request and hasn't been accepted
+// before. Otherwise it leaves stamp unchanged and says why.
+//
+// The project is needed only for a stamp from 0.29.0, which doesn't name its own.
+func (s *Signer) Accept(header []byte, project uuid.UUID, r Request, stamp *Stamp, now time.Time) error {
+	if !s.HasKey() {
+		return errNoKey
 	}
-	split := len(m.stamp) - signatureSize
-	fields, signature := m.stamp[:split], m.stamp[split:]
-	if !hmac.Equal(signature, m.sign(fields, project, r)) {
-		return
+	m, macs := s.borrow()
+	defer macs.Put(m)
+
+	read := Stamp{Tally: Tally{Project: project}}
+	counts, err := m.verify(header, r, &read)
+	switch {
+	case err != nil:
+		return err
+	case now.Sub(time.Unix(read.origin.time, 0)).Abs() > maxAge:
+		return errAge
+	case !s.isFirstUse(read.origin):
+		return errUsed
 	}
 
-	read := Tally{Project: project, Counts: t.Counts[len(t.Counts):]}
-	from := readFields(fields, &read)
-	if isRecent := now.Sub(time.Unix(from.time, 0)).Abs() <= maxAge; isRecent && s.isFirstUse(from) {
-		*t = read
+	read.Counts = appendCounts(stamp.Counts[:0], counts)
+	*stamp = read
+	return nil
+}
+
+// verify reads a header into stamp and checks that it's genuine. It returns the counts unparsed.
+func (m *mac) verify(header []byte, r Request, stamp *Stamp) (counts []byte, err error) {
+	signed, signature, ok := m.decode(header)
+	if ok {
+		counts, ok = readHead(signed, stamp)
 	}
+	if !ok || (stamp.isSealed && len(counts) < paddedSealSize) {
+		return nil, errMalformed
+	}
+
+	if stamp.isSealed {
+		counts = counts[:len(counts)-paddedSealSize]
+		fields := signed[:len(signed)-paddedSealSize]
+		m.seal = appendUnpadded(m.seal[:0], signed[len(fields):])
+		if !hmac.Equal(m.seal[termsSize:], m.sealOf(stamp.origin, fields, m.seal[:termsSize], r)) {
+			return nil, errSeal
+		}
+		readTerms(m.seal, &stamp.Tally)
+	}
+
+	stamp.isSameURL = hmac.Equal(signature, m.signatureOf(signed, stamp.Project, r))
+	if !stamp.isSealed && !stamp.isSameURL {
+		return nil, errUnsealed
+	}
+	return counts, nil
+}
+
+// decode splits a stamp or a receipt into its signature and what precedes that.
+func (m *mac) decode(header []byte) (signed, signature []byte, ok bool) {
+	var err error
+	if m.value, err = base64.RawURLEncoding.AppendDecode(m.value[:0], header); err != nil || len(m.value) <= signatureSize {
+		return nil, nil, false
+	}
+	split := len(m.value) - signatureSize
+	return m.value[:split], m.value[split:], true
 }
 
 // isFirstUse records a stamp as used, and reports whether it was unused.
@@ -100,28 +174,4 @@ func (s *Signer) isFirstUse(from origin) bool {
 	used, _ := s.accepted.Get(key)
 	s.accepted.Add(key, used|bit)
 	return used&bit == 0
-}
-
-// mac is a keyed hash with its buffers. Reusing it halves the cost of a signature.
-type mac struct {
-	hash                hash.Hash
-	stamp, message, sum []byte
-}
-
-// sign returns a signature, which is valid until the next call.
-func (m *mac) sign(fields []byte, project uuid.UUID, r Request) []byte {
-	m.message = append(m.message[:0], project[:]...)
-	m.message = appendWithLength(m.message, fields)
-	m.message = appendWithLength(m.message, r.ID)
-	m.message = appendWithLength(m.message, r.Method)
-	m.message = append(m.message, bytes.TrimRight(r.Target, "?")...) // an app doesn't see an empty query
-
-	m.hash.Reset()
-	m.hash.Write(m.message)
-	m.sum = m.hash.Sum(m.sum[:0])
-	return m.sum[:signatureSize]
-}
-
-func appendWithLength[T string | []byte](b []byte, part T) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(part))), part...)
 }

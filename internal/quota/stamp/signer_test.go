@@ -1,6 +1,8 @@
 package stamp
 
 import (
+	"encoding/base64"
+	"errors"
 	"reflect"
 	"slices"
 	"testing"
@@ -12,57 +14,112 @@ import (
 var (
 	testTime    = time.Date(2027, 1, 8, 12, 0, 0, 0, time.UTC)
 	testRequest = Request{ID: "7d444840-9dc0-11d1-b245-5ffdce74fad2", Method: "POST", Target: []byte("/orders?page=2")}
-	testTally   = Tally{Project: uuid.UUID{1}, IsBilled: true, Counts: []Count{{Limit: 7, Used: 1}, {Limit: 1 << 31, Used: 1 << 40}}}
+	testTally   = Tally{
+		Project: uuid.UUID{1}, IsBilled: true, IsPriced: true, IsMetered: true, Cost: 5,
+		Counts: []Count{{Limit: 7, Used: 1}, {Limit: 1 << 31, Used: 1 << 40}},
+	}
 )
 
 func signerWith(key string) *Signer {
 	s := NewSigner()
-	s.SetKey([]byte(key))
+	if err := s.SetKey([]byte(key)); err != nil {
+		panic(err)
+	}
 	return s
 }
 
-func accepts(app *Signer, stamp []byte) bool {
-	var got Tally
-	app.Accept(stamp, testTally.Project, testRequest, &got, testTime)
-	return got.Project != uuid.Nil
+func issue(gateway *Signer) []byte {
+	return gateway.Append(nil, testRequest, &Stamp{Tally: testTally}, testTime)
 }
 
-func TestAccept_ReturnsTheTallyOnlyForTheSameRequest(t *testing.T) {
+func accepts(app *Signer, header []byte) bool {
+	return app.Accept(header, uuid.Nil, testRequest, &Stamp{}, testTime) == nil
+}
+
+func TestAccept_ReturnsTheStampOnlyForItsRequest(t *testing.T) {
 	type arrival struct {
 		Request
-		key     string
-		project uuid.UUID
-		at      time.Time
+		key string
+		at  time.Time
 	}
-	for name, c := range map[string]struct {
+	for _, c := range []struct {
+		name       string
 		change     func(*arrival)
-		isAccepted bool
+		wantErr    error
+		changesURL bool
 	}{
-		"unchanged":           {func(*arrival) {}, true},
-		"after a slow upload": {func(a *arrival) { a.at = a.at.Add(maxAge) }, true},
-		"clock is behind":     {func(a *arrival) { a.at = a.at.Add(-time.Minute) }, true},
-		"too old":             {func(a *arrival) { a.at = a.at.Add(maxAge + time.Second) }, false},
-		"another store":       {func(a *arrival) { a.key = "another key" }, false},
-		"another project":     {func(a *arrival) { a.project = uuid.UUID{2} }, false},
-		"another id":          {func(a *arrival) { a.ID = uuid.NewString() }, false},
-		"another method":      {func(a *arrival) { a.Method = "PUT" }, false},
-		"another query":       {func(a *arrival) { a.Target = []byte("/orders?page=3") }, false},
-		"a moved boundary":    {func(a *arrival) { a.Method, a.Target = "POST/orders", []byte("?page=2") }, false},
+		{name: "unchanged", change: func(*arrival) {}},
+		{name: "after a slow upload", change: func(a *arrival) { a.at = a.at.Add(maxAge) }},
+		{name: "clock is behind", change: func(a *arrival) { a.at = a.at.Add(-time.Minute) }},
+		{name: "another query", change: func(a *arrival) { a.Target = []byte("/orders?page=3") }, changesURL: true},
+		{name: "too old", change: func(a *arrival) { a.at = a.at.Add(maxAge + time.Second) }, wantErr: errAge},
+		{name: "another store", change: func(a *arrival) { a.key = "another key" }, wantErr: errSeal},
+		{name: "another id", change: func(a *arrival) { a.ID = uuid.NewString() }, wantErr: errSeal},
+		{name: "another method", change: func(a *arrival) { a.Method = "PUT" }, wantErr: errSeal},
 	} {
-		t.Run(name, func(t *testing.T) {
-			stamp := signerWith("key").Append(nil, testRequest, &testTally, testTime)
-			a := arrival{Request: testRequest, key: "key", project: testTally.Project, at: testTime}
-			c.change(&a)
-
-			var got Tally
-			signerWith(a.key).Accept(stamp, a.project, a.Request, &got, a.at)
-			if c.isAccepted && !reflect.DeepEqual(got, testTally) {
-				t.Errorf("got %+v, want %+v", got, testTally)
+		t.Run(c.name, func(t *testing.T) {
+			want := Stamp{Tally: testTally, Audits: AuditsAll, WantsReceipt: true}
+			header := signerWith("key").Append(nil, testRequest, &want, testTime)
+			want.isSealed = true
+			want.isSameURL = !c.changesURL
+			if c.wantErr != nil {
+				want = Stamp{}
 			}
-			if !c.isAccepted && !reflect.DeepEqual(got, Tally{}) {
-				t.Errorf("got %+v, want an empty tally", got)
+
+			a := arrival{Request: testRequest, key: "key", at: testTime}
+			c.change(&a)
+			var got Stamp
+			err := signerWith(a.key).Accept(header, uuid.UUID{2}, a.Request, &got, a.at)
+			if !errors.Is(err, c.wantErr) || !reflect.DeepEqual(got, want) {
+				t.Errorf("got %+v and the error %v, want %+v and %v", got, err, want, c.wantErr)
 			}
 		})
+	}
+}
+
+// eachBitFlipped returns a copy of a header for each bit of its value, with that bit flipped.
+func eachBitFlipped(header []byte) (changed [][]byte) {
+	value, _ := base64.RawURLEncoding.AppendDecode(nil, header)
+	for bit := range 8 * len(value) {
+		flipped := slices.Clone(value)
+		flipped[bit/8] ^= 1 << (bit % 8)
+		changed = append(changed, base64.RawURLEncoding.AppendEncode(nil, flipped))
+	}
+	return changed
+}
+
+func TestAccept_AChangedBitGainsNothing(t *testing.T) {
+	for bit, header := range eachBitFlipped(issue(signerWith("key"))) {
+		var got Stamp
+		err := signerWith("key").Accept(header, testTally.Project, testRequest, &got, testTime)
+		if err == nil && (!reflect.DeepEqual(got.Tally, testTally) || got.PaysFor(testTally.Cost+1)) {
+			t.Errorf("with bit %d flipped: got %+v, want an error, or %+v for another URL", bit, got, testTally)
+		}
+	}
+}
+
+func TestReadReceipt_ReturnsOnlyTheReceiptForItsStamp(t *testing.T) {
+	gateway, app := signerWith("key"), signerWith("key")
+	var sent, retried, accepted Stamp
+	header := gateway.Append(nil, testRequest, &sent, testTime)
+	gateway.Append(nil, testRequest, &retried, testTime)
+	if err := app.Accept(header, uuid.Nil, testRequest, &accepted, testTime); err != nil {
+		t.Fatal(err)
+	}
+
+	want := Receipt{IsRefused: true, IsReported: true, Credits: 1 << 40}
+	receipt := app.AppendReceipt(nil, &accepted, want)
+	if got, ok := gateway.ReadReceipt(receipt, &sent); !ok || got != want {
+		t.Errorf("for its own stamp: got %+v and %t, want %+v", got, ok, want)
+	}
+	if got, ok := gateway.ReadReceipt(receipt, &retried); ok {
+		t.Errorf("for another stamp of the same request: got %+v, want no receipt", got)
+	}
+
+	for _, forged := range append(eachBitFlipped(receipt), header, nil, []byte("not base64")) {
+		if got, ok := gateway.ReadReceipt(forged, &sent); ok {
+			t.Errorf("for the header %q: got %+v, want no receipt", forged, got)
+		}
 	}
 }
 
@@ -71,7 +128,7 @@ func TestAccept_TakesEachStampOnceInAnyOrder(t *testing.T) {
 	var stamps [][]byte
 	for _, gateway := range []*Signer{signerWith("key"), signerWith("key")} {
 		for range 3 * wordSize { // retries repeat the whole request, including its id
-			stamps = append(stamps, gateway.Append(nil, testRequest, &testTally, testTime))
+			stamps = append(stamps, issue(gateway))
 		}
 	}
 
@@ -87,7 +144,7 @@ func TestAccept_TakesEachStampOnceInAnyOrder(t *testing.T) {
 func FuzzAccept(f *testing.F) {
 	gateway := signerWith("key")
 	gateway.sender = 1 // so that every fuzzing process knows the same valid stamp
-	valid := gateway.Append(nil, testRequest, &testTally, testTime)
+	valid := issue(gateway)
 	for _, seed := range [][]byte{nil, valid, valid[1:], valid[:22], append([]byte("AAAA"), valid...), []byte("not base64")} {
 		f.Add(seed)
 	}
@@ -101,8 +158,8 @@ func FuzzAccept(f *testing.F) {
 }
 
 func BenchmarkAppend(b *testing.B) {
-	s, buffer := signerWith("key"), make([]byte, 0, 200)
+	s, buffer, stamp := signerWith("key"), make([]byte, 0, 200), Stamp{Tally: testTally}
 	for b.Loop() {
-		s.Append(buffer, testRequest, &testTally, testTime)
+		s.Append(buffer, testRequest, &stamp, testTime)
 	}
 }

@@ -78,6 +78,7 @@ type Admission struct {
 	AwaitingKeys atomic.Int64 // number of renewals waiting in verifyWithRetry
 
 	proxyWarning wait.LastTime // throttles warnIfProxy
+	stampWarning wait.LastTime // throttles FinishStamp
 }
 
 // Enter runs the checks that apply to every request: its HTTP framing and request id must be valid, its address

@@ -34,6 +34,7 @@ var errUnknownPlan = &request.Problem{
 func setTerms(r *request.Record, route *policy.Route) {
 	r.Terms.Cost = route.Cost
 	r.Terms.HasCost = route.HasCost
+	r.Terms.IsMetered = route.CostHeader != "" || route.CostField != ""
 	r.Terms.PerMinute, r.Terms.Route = route.RequestsPerMinute(r.Caller.Policy.Plan)
 	r.Terms.Windows = windowsOf(&r.Caller, route)
 }
@@ -70,9 +71,9 @@ func (a *Admission) applyLimits(c *fasthttp.RequestCtx, r *request.Record, calle
 		request.QuotaCounter = a.QuotaCounter()
 	}
 	if r.IsGuarded {
-		request.Counted = a.countedInFront(c, r, caller.Project)
+		request.Counted = a.followStamp(c, r, caller.Project)
 	} else {
-		request.Tally = &r.Tally
+		request.Tally = &r.Stamp.Tally
 	}
 	if caller.Policy.HasUnknownPlan && request.Counted == nil { // otherwise a gateway in front has applied the plan
 		return errUnknownPlan

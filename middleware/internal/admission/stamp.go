@@ -11,32 +11,57 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
-// AppendStamp appends the header line that tells an app what this gateway has counted, if anything. target is the
-// forwarded path and query.
-func (a *Admission) AppendStamp(b []byte, r *request.Record, target []byte) []byte {
-	if r.Tally.IsEmpty() || !a.Stamps.HasKey() {
-		return b
+// This file reads the stamp of a gateway in front of this app; see package stamp.
+
+// CountedInFront returns the stamp of a gateway in front of this app that has counted the request for the project, or
+// nil. project is uuid.Nil for an anonymous request.
+func (a *Admission) CountedInFront(c *fasthttp.RequestCtx, r *request.Record, project uuid.UUID) *stamp.Stamp {
+	if !r.IsGuarded {
+		return nil
 	}
 
-	b = append(b, protocol.HeaderCounted+": "...)
-	b = a.Stamps.Append(b, stamp.Request{ID: r.RequestID, Method: r.Method, Target: target}, &r.Tally, time.Now())
-	return append(b, "\r\n"...)
+	_ = a.acceptStamp(c, r, project) // FinishStamp logs the error, because a later checkpoint may identify another project
+	if !r.Stamp.IsSigned() || r.Stamp.Project != project {
+		return nil
+	}
+	return &r.Stamp
 }
 
-// countedInFront returns what a gateway in front of this app has counted for the project, or nil. project is uuid.Nil
-// for an anonymous request.
-func (a *Admission) countedInFront(c *fasthttp.RequestCtx, r *request.Record, project uuid.UUID) *stamp.Tally {
-	if !r.Has.Stamp || !a.Stamps.HasKey() {
+// FinishStamp accepts the stamp of a request that has passed or failed its last checkpoint, unless that has happened
+// already. If the stamp is invalid and the app has served the request, it logs a warning. Any client that reaches the
+// app can cause one, so it logs at most one per minute.
+func (a *Admission) FinishStamp(c *fasthttp.RequestCtx, r *request.Record, wasServed bool) {
+	err := a.acceptStamp(c, r, r.Caller.Project)
+	if err != nil && wasServed && a.stampWarning.OncePer(time.Minute) {
+		r.Log.Warn("a request's "+protocol.HeaderCounted+" header was rejected, so the app counted the request itself; "+
+			"if it came through a gateway on the same store, it may be billed twice",
+			"reason", err.Error(), "request_id", r.RequestID)
+	}
+}
+
+// acceptStamp fills in r.Stamp. It does nothing if the app shares its usage with no gateway, if the request has no
+// stamp, or if the stamp has been accepted already.
+func (a *Admission) acceptStamp(c *fasthttp.RequestCtx, r *request.Record, project uuid.UUID) error {
+	if a.Stamps == nil || !r.Has.Stamp || r.Stamp.IsSigned() {
 		return nil
 	}
 
-	if r.Tally.IsEmpty() { // otherwise an earlier checkpoint has accepted the stamp
-		header := &c.Request.Header
-		sent := stamp.Request{ID: r.RequestID, Method: r.Method, Target: header.RequestURI()}
-		a.Stamps.Accept(header.Peek(protocol.HeaderCounted), project, sent, &r.Tally, r.Time)
-	}
-	if r.Tally.IsEmpty() || r.Tally.Project != project {
+	header := &c.Request.Header
+	sent := stamp.Request{ID: r.RequestID, Method: r.Method, Target: header.RequestURI()}
+	return a.Stamps.Accept(header.Peek(protocol.HeaderCounted), project, sent, &r.Stamp, r.Time)
+}
+
+// followStamp returns what a gateway in front has counted for the project, or nil. If that gateway bills a fixed price
+// instead of the app's, the app's credit limits count that price.
+func (a *Admission) followStamp(c *fasthttp.RequestCtx, r *request.Record, project uuid.UUID) *stamp.Tally {
+	front := a.CountedInFront(c, r, project)
+	if front == nil {
 		return nil
 	}
-	return &r.Tally
+
+	if cost := front.FixedCost(); cost > 0 && front.PaysFor(r.Terms.Cost) && !r.Terms.Unbilled {
+		r.Terms.Cost = cost
+		r.Terms.HasCost = true
+	}
+	return &front.Tally
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/policy/routing"
+	"github.com/project-locks/gateway/internal/quota/pricing"
 	"github.com/project-locks/gateway/middleware/internal/admission"
 	"github.com/project-locks/gateway/middleware/internal/apicall"
 	"github.com/project-locks/gateway/middleware/internal/request"
@@ -143,6 +144,9 @@ type guardedRequest struct {
 	checked routing.Request      // the host's latest reading of the request that is known to be no stricter
 	body    *checkedBody         // nil unless the gateway watches a streamed request body
 
+	knownCost   pricing.Charge // see the cost method
+	isCostKnown bool
+
 	refusedWith int // the status to audit for a refusal that the host rendered; otherwise 0
 
 	isCounted   bool      // true while Handlers.Close has to wait for the request
@@ -197,6 +201,10 @@ func (g *guardedRequest) run(host *fiber.Ctx, next fiber.Handler) error {
 }
 
 func (g *guardedRequest) refuse(host *fiber.Ctx, err error) error {
+	if g.record.Has.Stamp {
+		dropStamp(&host.Request().Header)
+	}
+
 	route := g.routeForErrors()
 	apicall.Challenge(g.request, &route, err)
 	problem := request.ForwardingProblem(g.request, err)
@@ -235,6 +243,9 @@ func (g *guardedRequest) end() {
 	}
 	if hasTimedOut(g.host) {
 		g.recordTimeout()
+	}
+	if g.record.Has.Stamp {
+		g.answerStamp(wasHandled)
 	}
 
 	willBeClosed := hasServer(g.host) && !g.isTimedOut

@@ -11,26 +11,42 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
+func (g *guardedRequest) wasServed() bool {
+	return g.record.UpstreamTime > 0 && !g.isAborted && !g.isTimedOut
+}
+
 // isPriced reports whether the host's handlers served the request and it may cost something.
 func (g *guardedRequest) isPriced() bool {
-	wasServed := g.record.UpstreamTime > 0 && !g.isAborted && !g.isTimedOut
-	return wasServed && g.price != nil && g.record.Caller.Project != uuid.Nil
+	return g.wasServed() && g.price != nil && g.record.Caller.Project != uuid.Nil
 }
 
 // charge bills the host's response and releases the request's reservations.
 func (g *guardedRequest) charge() {
-	if !g.isPriced() {
-		g.record.Charge(0)
+	r, cost, front := g.record, g.cost(), g.pricedInFront()
+	if front == nil || !front.PaysFor(cost.Credits) {
+		r.Stream.Estimate = cost.Estimated
+		r.Charge(cost.Credits)
 		return
 	}
 
-	seen := pricing.Response{Status: g.request.Response.StatusCode(), IsHead: g.request.IsHead()}
-	seen.Numbers = g.reportedCost(seen.Status)
-	charge := g.price.ChargeFor(g.record, seen)
-	if !g.record.Tally.IsPriced { // otherwise the gateway in front bills the response
-		g.record.Stream.Estimate = charge.Estimated
+	// The gateway in front bills the response, but the app's own limits must count it too.
+	if fixed := front.FixedCost(); fixed > 0 && g.wasServed() {
+		cost = pricing.Price{Cost: fixed}.Charge(pricing.Response{Status: g.request.Response.StatusCode()})
 	}
-	g.record.Charge(charge.Credits)
+	r.Account.CreditsElsewhere = cost.Credits
+	r.Charge(0)
+}
+
+// cost returns what the host's response costs at the app's price. The result doesn't change after the first call,
+// because a receipt may have told a gateway about it.
+func (g *guardedRequest) cost() pricing.Charge {
+	if g.isPriced() && !g.isCostKnown {
+		seen := pricing.Response{Status: g.request.Response.StatusCode(), IsHead: g.request.IsHead()}
+		seen.Numbers = g.reportedCost(seen.Status)
+		g.knownCost = g.price.ChargeFor(g.record, seen)
+		g.isCostKnown = true
+	}
+	return g.knownCost
 }
 
 // reportedCost returns the costs in the host's response. It can't read a streamed body.

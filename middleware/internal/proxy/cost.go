@@ -19,9 +19,10 @@ import (
 
 // bill tracks the cost of an exchange.
 type bill struct {
-	charge  pricing.Charge  // cost of the response; zero until it is known
-	search  *pricing.Search // scans a streamed response body for the cost; nil if that isn't needed
-	stalled time.Duration   // total time spent blocked writing that body to the client
+	charge   pricing.Charge  // cost of the response; zero until it is known
+	search   *pricing.Search // scans a streamed response body for the cost; nil if that isn't needed
+	stalled  time.Duration   // total time spent blocked writing that body to the client
+	isWaived bool            // true if an app behind the gateway has refused the request; see stamp.go
 }
 
 func (b *bill) costFollows() bool { return b.search != nil }
@@ -34,7 +35,7 @@ func (x *exchange) isPriced() bool {
 // beginBill is called when the response begins. It determines the cost or starts scanning the body for it.
 func (x *exchange) beginBill() {
 	p := x.route.price
-	if p == nil || (p.IsInBody() && !x.isPriced()) {
+	if p == nil || x.bill.isWaived || (p.IsInBody() && !x.isPriced()) {
 		return
 	}
 

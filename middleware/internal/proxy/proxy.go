@@ -28,7 +28,9 @@ import (
 
 // Proxy forwards requests to the upstream along with the caller's verified identity.
 type Proxy struct {
-	Logger *slog.Logger // nil means the default logger; set it before the first request
+	// Set these before the first request.
+	Logger *slog.Logger   // nil means the default logger
+	Audit  *request.Audit // the log of forwarded requests; may be nil
 
 	settings        configs.Settings
 	trustedHeaders  trustedHeaders

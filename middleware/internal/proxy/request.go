@@ -59,7 +59,7 @@ func (x *exchange) appendHead(b []byte) []byte {
 	b = x.appendClientHeaders(b)
 	b = x.appendForwarded(b)
 	b = apicall.AppendIdentity(x.record, b, x.route.sendsPlan)
-	b = x.proxy.admission.AppendStamp(b, x.record, target)
+	b = x.appendStamp(b, target)
 	b = x.appendSecret(b)
 	b = x.appendRequestID(b)
 	b = x.appendVia(b)

@@ -180,7 +180,11 @@ func (x *exchange) try() error {
 // MarkSent records that a part of the request may have reached the upstream. It implements socket.SendObserver.
 func (x *exchange) MarkSent() {
 	x.sendStarted = true
-	x.record.MarkSent()
+	if x.awaitsReceipt {
+		x.record.Account.BeginBill()
+	} else {
+		x.record.MarkSent()
+	}
 }
 
 // tracedURL returns the upstream URL to record in traces, without the query string.

@@ -50,6 +50,7 @@ type service struct {
 	scheme, hosts string   // as written in the upstream's URL
 	addresses     []string // the hosts, normalized for comparison
 	pool          *upstream.Pool
+	app           appDetector
 	*serviceSlots
 }
 

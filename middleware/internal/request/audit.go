@@ -14,6 +14,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/lru"
+	"github.com/project-locks/gateway/internal/quota/stamp"
 	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
@@ -53,6 +54,17 @@ func NewAudit(out io.Writer, config AuditConfig) *Audit {
 		log:         auditlog.New(out, auditlog.Config{Gateway: config.Gateway, Keep: config.Keep, Logger: config.Logger}),
 		Served:      lru.New[uuid.UUID, struct{}](servedProjects),
 	}
+}
+
+// Level returns which forwarded requests are logged. a may be nil.
+func (a *Audit) Level() stamp.AuditLevel {
+	switch {
+	case a == nil || a.Forwarded == configs.AuditOff:
+		return stamp.AuditsNothing
+	case a.Forwarded == configs.AuditErrors:
+		return stamp.AuditsErrors
+	}
+	return stamp.AuditsAll
 }
 
 // Write logs a finished request. Lock requests from authorized callers are always logged. Unauthorized requests are

@@ -129,7 +129,7 @@ func (a *Audit) destinationOf(c *fasthttp.RequestCtx, r *Record) auditlog.Destin
 	flood := auditlog.Flood{
 		Operation: r.Operation, ProjectID: r.ProjectID, Status: r.Status,
 		OverQuota: isOverQuota && !isPublic, KnownKey: a.tracksRefusal(r) && r.HasKnownKey(),
-		Succeeded: hasSucceeded, Interrupted: isInterrupted, EndedBy: r.Stream.end.By,
+		Succeeded: hasSucceeded, Interrupted: isInterrupted, EndedBy: r.Stream.end.By, Duplicate: r.Duplicate,
 	}
 	return a.log.ChooseDestination(flood, a.sender(c, r), least)
 }

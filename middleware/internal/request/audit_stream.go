@@ -24,7 +24,7 @@ func (a *Audit) writeEnd(c *fasthttp.RequestCtx, r *Record) {
 	usual := a.describeForwarded(c, r)
 	e := audit.Event{
 		Operation: audit.Stream, Time: time.Now(), Status: usual.Status, Credits: usual.Credits, CostEstimated: usual.CostEstimated,
-		OldSecret: usual.OldSecret, Plan: usual.Plan, UserAgent: usual.UserAgent,
+		OldSecret: usual.OldSecret, Plan: usual.Plan, UserAgent: usual.UserAgent, Duplicate: usual.Duplicate,
 		Method: usual.Method, Path: usual.Path, Route: usual.Route, Upstream: usual.Upstream,
 	}
 	r.addCommonFields(&e)
@@ -41,7 +41,7 @@ func (a *Audit) destinationOfEnd(c *fasthttp.RequestCtx, r *Record) auditlog.Des
 		return usual
 	}
 
-	flood := auditlog.Flood{Operation: audit.Stream, ProjectID: r.ProjectID, Status: r.Status, EndedBy: endedBy}
+	flood := auditlog.Flood{Operation: audit.Stream, ProjectID: r.ProjectID, Status: r.Status, EndedBy: endedBy, Duplicate: r.Duplicate}
 	return a.log.ChooseDestination(flood, a.sender(c, r), usual)
 }
 

@@ -94,7 +94,7 @@ type Record struct {
 	Terms      quota.Terms   // cost and limits from the request's route
 	FenceCheck *Fence        // the fence being checked; nil if the request has none
 	Account    quota.Account // account that usage is charged to; set once the request is admitted or authorized for locks
-	Tally      stamp.Tally   // what the proxy has counted; in an app, what a gateway in front of it has
+	Stamp      stamp.Stamp   // what the proxy has counted; in an app, what a gateway in front of it has
 
 	// Forwarding.
 	queueTime    time.Duration // time a forwarded request waited for an upstream slot
@@ -291,7 +291,9 @@ func (r *Record) Close() error {
 		r.Stream.metrics.CountEstimate(r.Route, r.Stream.Estimate)
 	}
 
-	*r = Record{Tally: stamp.Tally{Counts: r.Tally.Counts[:0]}} // saves an allocation
+	counts := r.Stamp.Counts[:0]
+	*r = Record{}
+	r.Stamp.Counts = counts // saves an allocation
 	recordPool.Put(r)
 	return nil
 }

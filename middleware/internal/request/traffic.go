@@ -87,7 +87,7 @@ func (r *Record) RecordForStatus(c *fasthttp.RequestCtx) {
 func (r *Record) recordTraffic(header *fasthttp.RequestHeader, response traffic.Cause, code string) {
 	info := &r.TrafficInfo
 	monitor := info.monitor
-	if isNotedInFront := r.IsGuarded && !r.Tally.IsEmpty(); monitor == nil || isNotedInFront {
+	if isNotedInFront := r.IsGuarded && !r.Stamp.IsEmpty(); monitor == nil || isNotedInFront {
 		return
 	}
 	info.monitor = nil

@@ -52,7 +52,7 @@ func TestStatus_ReportsOnlyFaultsThatAffectCustomers(t *testing.T) {
 
 	failsBehindAGateway := func(r *request.Record) int { // that gateway reports the failure
 		r.IsGuarded = true
-		r.Tally.Project = r.Caller.Project
+		r.Stamp.Project = r.Caller.Project
 		return http.StatusInternalServerError
 	}
 

@@ -1,0 +1,34 @@
+// Package stamp lets a gateway and an app behind it count a request once between them, if they share their usage.
+//
+// The gateway sends a signed [Stamp] with the request, and the app skips what the stamp lists. Without a valid stamp,
+// the app counts the request as usual. A stamp grants no access, and each process accepts it once.
+//
+// The app can respond with a signed [Receipt], which tells the gateway what to leave out. Without a valid receipt, the
+// gateway bills the response as it would any API's. A receipt is valid only for its stamp.
+//
+// A proxy between the two may change the URL, so a stamp is valid for any URL. It pays for a different URL only up to
+// the price that the gateway has set; see [Stamp.PaysFor].
+//
+// # Format
+//
+// Both are sent as base64url. Numbers without a size are varints. A stamp has these fields:
+//
+//	sender     8 bytes, random for each process
+//	sequence   counts the sender's stamps
+//	time       Unix seconds
+//	flags      1 byte
+//	counts     for each limit, its 4-byte id and its count
+//	seal       the project (16 bytes), the cost (8), and a GMAC (16) over the fields so far, the request id and the method
+//	signature  16 bytes of an HMAC-SHA256 over the project, the fields above, the request id, the method and the URL
+//
+// The seal proves that the stamp is genuine, and the signature shows whether the URL has changed.
+//
+// A receipt has 1 byte of flags, the credits, and 16 bytes of an HMAC-SHA256 over those and its stamp's sender and
+// sequence.
+//
+// # Running alongside 0.29.0
+//
+// A 0.29.0 gateway sends no seal, so its stamps are valid only for their own URL. They get no receipt, because it would
+// reach the client. A 0.29.0 app checks only the signature. It takes the seal for counts of limits that it doesn't
+// have, because a zero byte follows every four of the seal's bytes.
+package stamp

@@ -1,0 +1,121 @@
+package stamp
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/google/uuid"
+)
+
+// A stamp's flags. The bits from auditShift on hold its AuditLevel.
+const (
+	flagBilled = 1 << iota
+	flagPriced
+	flagSealed
+	flagMetered
+	flagWantsReceipt
+
+	auditShift = iota
+)
+
+const (
+	senderSize    = 8
+	limitIDSize   = 4
+	termsSize     = len(uuid.UUID{}) + 8 // the project and the cost
+	signatureSize = 16                   // also the size of the seal's GMAC
+
+	sealSize       = termsSize + signatureSize
+	paddedSealSize = sealSize / limitIDSize * (limitIDSize + 1)
+)
+
+func flagIf(isSet bool, flag byte) byte {
+	if isSet {
+		return flag
+	}
+	return 0
+}
+
+// appendFields appends the fields that precede the seal.
+func appendFields(b []byte, s *Stamp) []byte {
+	b = binary.BigEndian.AppendUint64(b, s.origin.sender)
+	b = binary.AppendUvarint(b, s.origin.sequence)
+	b = binary.AppendVarint(b, s.origin.time)
+
+	flags := flagSealed | byte(s.Audits)<<auditShift
+	flags |= flagIf(s.IsBilled, flagBilled) | flagIf(s.IsPriced, flagPriced)
+	flags |= flagIf(s.IsMetered, flagMetered) | flagIf(s.WantsReceipt, flagWantsReceipt)
+	b = append(b, flags)
+
+	for _, count := range s.Counts {
+		b = binary.BigEndian.AppendUint32(b, count.Limit)
+		b = binary.AppendVarint(b, count.Used)
+	}
+	return b
+}
+
+// readHead reads the fields up to the flags, and returns the rest.
+func readHead(b []byte, s *Stamp) (rest []byte, ok bool) {
+	if len(b) < senderSize {
+		return nil, false
+	}
+	s.origin.sender, b = binary.BigEndian.Uint64(b), b[senderSize:]
+
+	var size int
+	if s.origin.sequence, size = binary.Uvarint(b); size <= 0 {
+		return nil, false
+	}
+	b = b[size:]
+	if s.origin.time, size = binary.Varint(b); size <= 0 || size == len(b) {
+		return nil, false
+	}
+
+	flags := b[size]
+	s.IsBilled = flags&flagBilled != 0
+	s.IsPriced = flags&flagPriced != 0
+	s.isSealed = flags&flagSealed != 0
+	s.IsMetered = flags&flagMetered != 0
+	s.WantsReceipt = flags&flagWantsReceipt != 0
+	s.Audits = AuditLevel(flags >> auditShift)
+	return b[size+1:], true
+}
+
+// appendCounts appends the counts in b. It trusts its input, so verify the stamp first.
+func appendCounts(counts []Count, b []byte) []Count {
+	for len(b) > 0 {
+		used, size := binary.Varint(b[limitIDSize:])
+		counts = append(counts, Count{Limit: binary.BigEndian.Uint32(b), Used: used})
+		b = b[limitIDSize+size:]
+	}
+	return counts
+}
+
+// appendTerms appends the part of the seal that precedes its GMAC.
+func appendTerms(b []byte, t *Tally) []byte {
+	b = append(b, t.Project[:]...)
+	return binary.BigEndian.AppendUint64(b, uint64(t.Cost)) //nolint:gosec // readTerms converts it back
+}
+
+func readTerms(b []byte, t *Tally) {
+	t.Project = uuid.UUID(b)
+	t.Cost = int64(binary.BigEndian.Uint64(b[len(t.Project):])) //nolint:gosec // it was an int64
+}
+
+// appendPadded appends a seal in the shape of counts, which is needed only so that a 0.29.0 app can parse the stamp.
+func appendPadded(b, seal []byte) []byte {
+	for ; len(seal) > 0; seal = seal[limitIDSize:] {
+		b = append(b, seal[0], seal[1], seal[2], seal[3], 0)
+	}
+	return b
+}
+
+// appendUnpadded is the inverse of appendPadded.
+func appendUnpadded(b, padded []byte) []byte {
+	for group := range slices.Chunk(padded, limitIDSize+1) {
+		b = append(b, group[:limitIDSize]...)
+	}
+	return b
+}
+
+func appendWithLength[T string | []byte](b []byte, part T) []byte {
+	return append(binary.AppendUvarint(b, uint64(len(part))), part...)
+}

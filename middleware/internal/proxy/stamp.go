@@ -1,0 +1,74 @@
+package proxy
+
+import (
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"github.com/project-locks/gateway/internal/protocol"
+	"github.com/project-locks/gateway/internal/quota/stamp"
+	"github.com/project-locks/gateway/internal/wait"
+)
+
+// An upstream may be an app that embeds the gateway and shares its usage; see package stamp.
+//
+// Recorded usage can't be taken back, and an app may refuse a request. So a request to an app is recorded as usage only
+// when the response begins or the exchange fails. For any other upstream, it's recorded as soon as it's sent.
+
+// appDetector learns from an upstream's responses whether it's an app. Until the first response, it may be one.
+type appDetector struct {
+	hasSentReceipt atomic.Bool
+	hasResponded   atomic.Bool
+	lastProbe      wait.LastTime // when the upstream last got a stamp only to find out whether it has become an app
+}
+
+func (d *appDetector) mayBeApp() bool { return d.hasSentReceipt.Load() || !d.hasResponded.Load() }
+
+// note records a response. A 5xx without a receipt proves nothing, because it can come from a proxy in between.
+func (d *appDetector) note(status int, hasReceipt bool) {
+	switch {
+	case !d.hasSentReceipt.Load() && hasReceipt:
+		d.hasSentReceipt.Store(true)
+	case !d.hasResponded.Load() && status < http.StatusInternalServerError:
+		d.hasResponded.Store(true)
+	}
+}
+
+// appendStamp appends the header that tells an app what this gateway has counted. target is the forwarded path and query.
+func (x *exchange) appendStamp(b, target []byte) []byte {
+	signer, r, app := x.proxy.admission.Stamps, x.record, &x.route.service.app
+	if !signer.HasKey() {
+		return b
+	}
+
+	// If nothing was counted, a stamp only keeps reports from counting the request twice.
+	x.awaitsReceipt = app.mayBeApp()
+	if r.Stamp.IsEmpty() && !x.awaitsReceipt && !app.lastProbe.OncePer(time.Second) {
+		return b
+	}
+
+	r.Stamp.Audits = x.proxy.Audit.Level()
+	r.Stamp.WantsReceipt = !app.hasSentReceipt.Load()
+	b = append(b, protocol.HeaderCounted+": "...)
+	b = signer.Append(b, stamp.Request{ID: r.RequestID, Method: r.Method, Target: target}, &r.Stamp, time.Now())
+	return append(b, "\r\n"...)
+}
+
+// readReceipt applies an app's receipt, if the response has one, and records a request that was sent as usage unless
+// the app has refused it. sendErr is the result of x.send.
+func (x *exchange) readReceipt(sendErr error) {
+	r := x.record
+	if sendErr == nil && r.Stamp.IsSigned() {
+		receipt, isValid := x.proxy.admission.Stamps.ReadReceipt(x.response.receipt, &r.Stamp)
+		x.route.service.app.note(x.response.status, isValid)
+
+		// The app's middleware can replace a refusal with content.
+		x.bill.isWaived = receipt.IsRefused && x.response.status >= http.StatusMultipleChoices
+		r.Account.CreditsElsewhere = receipt.Credits
+		r.Duplicate = receipt.IsReported
+	}
+
+	if x.sendStarted && !x.bill.isWaived {
+		r.MarkSent()
+	}
+}
