@@ -58,6 +58,20 @@ var previousBinary = sync.OnceValues(func() (string, error) {
 	return BinaryAt(previous.Commit)
 })
 
+// PreviousSource returns a temporary directory with the previous release's files.
+func PreviousSource(t testing.TB) string {
+	t.Helper()
+	source := t.TempDir()
+	previous, err := testkit.PreviousRelease(RepoPath("CHANGELOG.md"))
+	if err == nil {
+		err = checkOut(previous.Commit, source)
+	}
+	if err != nil {
+		t.Fatalf("checking out the previous release: %v", err)
+	}
+	return source
+}
+
 // BinaryAt returns the path of a release build of the given commit, and builds it if necessary.
 func BinaryAt(commit string) (string, error) {
 	path := RepoPath(".tools/bin/gateway-" + commit)
