@@ -201,9 +201,7 @@ func (g *guardedRequest) run(host *fiber.Ctx, next fiber.Handler) error {
 }
 
 func (g *guardedRequest) refuse(host *fiber.Ctx, err error) error {
-	if g.record.Has.Stamp {
-		dropStamp(&host.Request().Header)
-	}
+	dropStamp(&host.Request().Header)
 
 	route := g.routeForErrors()
 	apicall.Challenge(g.request, &route, err)
