@@ -26,6 +26,15 @@ func (p *Policy) Explain(id uuid.UUID) []Explanation {
 // ExplainPlan is like Explain, for a project on the named plan with no limits of its own. The name may be empty.
 func (p *Policy) ExplainPlan(name string) []Explanation { return p.explainLimits(name, Limits{}) }
 
+// PlanLimits returns a plan's limits, including those that it inherits from the default section. For any other name, it
+// returns the limits of the default section.
+func (p *Policy) PlanLimits(name string) Limits {
+	p = p.orDefault()
+	limits := p.plans[name]
+	limits.inherit(p.defaults)
+	return limits
+}
+
 func (p *Policy) explainLimits(planName string, own Limits) []Explanation {
 	p = p.orDefault()
 	plan := p.plans[planName]

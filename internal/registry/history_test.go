@@ -9,15 +9,14 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 
-func TestPolicyAt_ReturnsProjectsAsOfTheGivenTime(t *testing.T) {
+func TestProjectsDuring_ReturnsProjectsAsOfTheGivenTime(t *testing.T) {
 	end := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
-	upgraded, removed, imported, inFile := uuid.New(), uuid.New(), uuid.New(), uuid.New()
+	upgraded, removed, imported := uuid.New(), uuid.New(), uuid.New()
 	var table []changes.Change
 	add := func(fromEnd time.Duration, project uuid.UUID, state string) {
 		position := changes.Position{Number: int64(len(table) + 1), Stamp: uuid.New()}
@@ -42,29 +41,24 @@ func TestPolicyAt_ReturnsProjectsAsOfTheGivenTime(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	file, err := policy.Parse("p.yaml", []byte("plans: {free: {requests_per_month: 100}, pro: {requests_per_month: 900}}\n"+
-		"unlisted_projects: allow\nprojects: {"+inFile.String()+": {name: staff, plan: pro}}"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	r, err := registry.Load(t.Context(), storage, registry.Config{File: func() *policy.Policy { return file }})
+	r, err := registry.Load(t.Context(), storage, registry.Config{})
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	past, _, err := r.PolicyAt(t.Context(), end.AddDate(0, -1, 0), end)
+	past, err := r.ProjectsDuring(t.Context(), end.AddDate(0, -1, 0), end)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for id, want := range map[uuid.UUID]string{upgraded: "second free 100", removed: "gone dropped 7", imported: "old free 100", inFile: "staff pro 900"} {
-		p := past.Project(id)
-		if got := fmt.Sprint(p.Name, " ", p.Plan, " ", p.RequestsPerMonth); got != want {
-			t.Errorf("at the month's end, a project has the name, plan and limit %q, want %q", got, want)
+	for id, want := range map[uuid.UUID]string{upgraded: "second free 0", removed: "gone dropped 7", imported: "old free 0"} {
+		p := past[id]
+		if got := fmt.Sprint(p.Name, " ", p.Plan, " ", p.Limits.RequestsPerMonth); got != want {
+			t.Errorf("at the month's end, a project has the name, plan and own limit %q, want %q", got, want)
 		}
 	}
 
 	_ = opened.Close()
-	if _, _, err := r.PolicyAt(t.Context(), end.AddDate(0, -1, 0), end); err == nil {
-		t.Error("a closed registry gave a policy, want an error")
+	if _, err := r.ProjectsDuring(t.Context(), end.AddDate(0, -1, 0), end); err == nil {
+		t.Error("a closed registry gave its projects, want an error")
 	}
 }

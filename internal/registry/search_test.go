@@ -19,10 +19,10 @@ func (g *gateway) wantHistory(when string, db *table, plan string) {
 		g.t.Errorf("%s, the list has %d changes and the error %v, want the table's %d", when, len(listed), err, len(db.dump()))
 	}
 
-	past, _, err := g.PolicyAt(g.t.Context(), time.Time{}, time.Now().Add(time.Hour))
+	past, err := g.ProjectsDuring(g.t.Context(), time.Time{}, time.Now().Add(time.Hour))
 	g.must(err)
-	if got := past.Project(acme).Plan; got != plan {
-		g.t.Errorf("%s, PolicyAt returned the plan %q, want %q", when, got, plan)
+	if got := past[acme].Plan; got != plan {
+		g.t.Errorf("%s, ProjectsDuring returned the plan %q, want %q", when, got, plan)
 	}
 }
 
@@ -69,7 +69,7 @@ func TestSearch_WorksWhileLoginsAreRefused(t *testing.T) {
 	})
 }
 
-func TestPolicyAt_ReadsEveryPage(t *testing.T) {
+func TestProjectsDuring_ReadsEveryPage(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		for number := range int64(entriesPerSearch + 1) {
 			position := changes.Position{Number: number + 1, Stamp: uuid.New()}
@@ -78,10 +78,10 @@ func TestPolicyAt_ReadsEveryPage(t *testing.T) {
 		db.rows[entriesPerSearch].State = []byte(`{"plan":"pro"}`)
 
 		g := start(t, db, plans)
-		past, _, err := g.PolicyAt(t.Context(), time.Time{}, time.Now())
+		past, err := g.ProjectsDuring(t.Context(), time.Time{}, time.Now())
 		g.must(err)
-		if got := past.Project(acme).Plan; got != "pro" {
-			t.Errorf("PolicyAt returned the plan %q, want pro from the last change", got)
+		if got := past[acme].Plan; got != "pro" {
+			t.Errorf("ProjectsDuring returned the plan %q, want pro from the last change", got)
 		}
 	})
 }

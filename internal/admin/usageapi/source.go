@@ -13,6 +13,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/registry"
 )
 
 // ErrInvalidMonth means that a bill was requested for something other than a past month or the current one.
@@ -22,7 +23,8 @@ var ErrInvalidMonth = errors.New("the month is invalid")
 type Source struct {
 	Usage  Reader
 	Policy func() *policy.Policy // returns the current policy, including the registered projects
-	Past   PolicyAt              // nil without a registry
+	File   func() *policy.Policy // returns the current policy file alone; nil if there is none
+	Past   PastProjects          // nil without a registry
 }
 
 // Reader reads usage. It's implemented by [usage.Meter].
@@ -30,9 +32,8 @@ type Reader interface {
 	Read(context.Context, usage.Query) (usage.Result, error)
 }
 
-// PolicyAt returns a policy in which registered projects have the settings they had just before end. It also returns
-// the projects that were registered with a plan at any time in [since, end).
-type PolicyAt func(ctx context.Context, since, end time.Time) (_ *policy.Policy, subscribers []uuid.UUID, _ error)
+// PastProjects returns the registered projects as they were in [since, end). See [registry.Registry.ProjectsDuring].
+type PastProjects func(ctx context.Context, since, end time.Time) (map[uuid.UUID]registry.PastProject, error)
 
 // Bill is what all projects owe for a calendar month.
 type Bill struct {
@@ -62,56 +63,70 @@ func (s Source) Bill(ctx context.Context, month string) (Bill, error) {
 	}
 
 	lines := slices.AppendSeq(make([]Row, 0, len(found.Rows)), found.rows(q))
-	return Bill{Month: q.Month, Lines: lines, Gaps: append([]usage.Gap{}, found.Gaps...)}, nil
+	return Bill{Month: q.Month, Lines: lines, Gaps: append([]usage.Gap{}, found.Gaps...), Notes: found.notes}, nil
 }
 
-// report is the usage that answers a query, and the policy that labels its rows.
+// report is the usage that answers a query, and the terms that label its rows.
 type report struct {
 	usage.Result
-	policy *policy.Policy
+	termsOf func(project uuid.UUID) usage.Terms
+	notes   []string
 }
 
 func (s Source) read(ctx context.Context, q Query) (report, error) {
 	result, err := s.Usage.Read(ctx, q.Query)
-	if err != nil {
+	switch {
+	case err != nil:
 		return report{}, err
-	}
-	if q.Month != "" {
+	case q.Month != "":
 		return s.billOf(ctx, q, result)
 	}
+	return s.withNames(ctx, q, result), nil
+}
 
-	hasEnded := !q.Until.IsZero() && q.Until.Before(time.Now())
-	if s.Past == nil || !hasEnded {
-		return report{result, s.Policy()}, nil
+// withNames labels a report that isn't a bill. Such reports are needed during an outage too, so it never fails.
+func (s Source) withNames(ctx context.Context, q Query, result usage.Result) report {
+	var registered map[uuid.UUID]registry.PastProject
+	if hasEnded := !q.Until.IsZero() && q.Until.Before(time.Now()); hasEnded && s.Past != nil {
+		var err error
+		if registered, err = s.Past(ctx, q.Since, q.Until); err != nil {
+			result.Caveats = append(slices.Clip(result.Caveats),
+				"The names of registered projects may be blank or differ from those at the end of the period, because "+err.Error()+".")
+		}
 	}
 
-	// Other reports take only names from the registry, and are needed during its outages too.
-	atEnd, _, err := s.Past(ctx, q.Since, q.Until)
-	if err != nil {
-		result.Caveats = append(slices.Clip(result.Caveats),
-			"The names of registered projects may be blank or differ from those at the end of the period, because "+err.Error()+".")
-		return report{result, s.Policy()}, nil
-	}
-	return report{result, atEnd}, nil
+	current := s.Policy()
+	return report{Result: result, termsOf: func(id uuid.UUID) usage.Terms {
+		if past, ok := registered[id]; ok {
+			return usage.Terms{Name: past.Name}
+		}
+		return usage.Terms{Name: current.Project(id).Name}
+	}}
 }
 
 // billOf turns a month's usage into its bill. It fails if a later attempt could give a better bill, because an invoice
 // is hard to take back.
-func (s Source) billOf(ctx context.Context, q Query, result usage.Result) (_ report, err error) {
+func (s Source) billOf(ctx context.Context, q Query, result usage.Result) (bill report, err error) {
 	if i := slices.IndexFunc(result.Gaps, usage.Gap.IsTemporary); i >= 0 {
 		return report{}, errors.New("the bill isn't complete yet: " + strings.TrimSuffix(result.Gaps[i].String(), "."))
 	}
 
-	atEnd := s.Policy()
-	var subscribers []uuid.UUID
+	terms := monthTerms{start: q.Since, end: q.Until, file: result.Terms, isRecorded: len(result.Terms) > 0}
 	if s.Past != nil {
-		if atEnd, subscribers, err = s.Past(ctx, q.Since, q.Until); err != nil {
+		if terms.registered, err = s.Past(ctx, q.Since, q.Until); err != nil {
 			return report{}, err
 		}
 	}
-
-	if q.listsIdle() {
-		result.Rows = withIdle(result.Rows, q, append(subscribers, subscribersInFile(atEnd)...))
+	if !terms.isRecorded && s.File != nil {
+		terms.file = TermsOf(s.File()).Since(q.Since)
+		bill.notes = []string{"There is no record of the policy file for " + q.Month + ", so this bill uses the current file. " +
+			"Its customers, plans and limits may have been different in that month."}
 	}
-	return report{result, atEnd}, nil
+
+	if q.By == usage.ByProject {
+		result.Rows = terms.withIdle(result.Rows, q.Project)
+	}
+	bill.Result = result
+	bill.termsOf = terms.of
+	return bill, nil
 }

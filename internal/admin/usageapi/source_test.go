@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/registry"
 )
 
 func TestBill_FailsOnlyIfARetryCanCureIt(t *testing.T) {
@@ -35,12 +35,9 @@ func TestBill_FailsOnlyIfARetryCanCureIt(t *testing.T) {
 			if c.gap != "" {
 				result.Gaps = []usage.Gap{{Cause: c.gap, Gateway: "g1"}}
 			}
-			source := Source{
-				Usage:  readerFunc(func(usage.Query) usage.Result { return result }),
-				Policy: func() *policy.Policy { return nil },
-				Past: func(context.Context, time.Time, time.Time) (*policy.Policy, []uuid.UUID, error) {
-					return nil, nil, c.registryError
-				},
+			source := sourceOf(readerFunc(func(usage.Query) usage.Result { return result }), nil)
+			source.Past = func(context.Context, time.Time, time.Time) (map[uuid.UUID]registry.PastProject, error) {
+				return nil, c.registryError
 			}
 
 			for _, month := range []string{"2020-11", "this"} {
@@ -62,7 +59,7 @@ func TestBill_FailsOnlyIfARetryCanCureIt(t *testing.T) {
 }
 
 func TestBill_RefusesAMonthThatHasNotEnded(t *testing.T) {
-	source := Source{Usage: readerFunc(func(usage.Query) usage.Result { return usage.Result{} }), Policy: func() *policy.Policy { return nil }}
+	source := sourceOf(readerFunc(func(usage.Query) usage.Result { return usage.Result{} }), nil)
 
 	current := time.Now().UTC().Format(monthLayout)
 	if _, err := source.Bill(t.Context(), current); err == nil || errors.Is(err, ErrInvalidMonth) {

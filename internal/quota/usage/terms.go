@@ -1,9 +1,126 @@
 package usage
 
-import "time"
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+const (
+	maxTerms = 200_000 // rows in one month's record
+	maxPlans = 100     // plans that are listed for one project in one month
+)
+
+// Terms is what a bill says about a project, apart from its usage.
+type Terms struct {
+	Name             string      `json:"name,omitempty"`
+	Plan             string      `json:"plan,omitempty"` // the latest plan
+	RequestsPerMonth int64       `json:"requests_per_month,omitempty"`
+	CreditsPerMonth  int64       `json:"credits_per_month,omitempty"`
+	BillingDay       int         `json:"billing_day,omitempty"`
+	Plans            []PlanStart `json:"plans,omitempty"` // oldest first; never modified, because copies share it
+	Loaded           time.Time   `json:"loaded"`          // when a gateway loaded the policy file with these terms
+}
 
 // PlanStart says when a project first had a plan in a month.
 type PlanStart struct {
 	Plan  string    `json:"plan"`
 	Since time.Time `json:"since"`
+}
+
+// JoinPlans returns each plan in a or b once, with its earliest start, oldest first.
+func JoinPlans(a, b []PlanStart) (joined []PlanStart) {
+	all := slices.Concat(a, b)
+	slices.SortStableFunc(all, func(a, b PlanStart) int { return a.Since.Compare(b.Since) })
+	for _, start := range all {
+		isListed := slices.ContainsFunc(joined, func(other PlanStart) bool { return other.Plan == start.Plan })
+		if !isListed && len(joined) < maxPlans {
+			joined = append(joined, start)
+		}
+	}
+	return joined
+}
+
+// merged combines two versions of a project's terms in one month. The file that was loaded later wins, whichever
+// gateway writes first. An omission never wins: another group of gateways may list the project only to revoke a key.
+func (t Terms) merged(other Terms) Terms {
+	if cmp.Or(cmp.Compare(other.detail(), t.detail()), other.Loaded.Compare(t.Loaded)) >= 0 {
+		t, other = other, t
+	}
+	t.Name = cmp.Or(t.Name, other.Name)
+	t.Plans = JoinPlans(other.Plans, t.Plans)
+	return t
+}
+
+// detail ranks terms with a plan above those with only limits, and those above terms with neither.
+func (t Terms) detail() int {
+	switch {
+	case t.Plan != "":
+		return 2
+	case t.RequestsPerMonth != 0 || t.CreditsPerMonth != 0 || t.BillingDay > 1:
+		return 1
+	}
+	return 0
+}
+
+// billsLike reports whether t and other give the same bill.
+func (t Terms) billsLike(other Terms) bool {
+	t.Loaded = other.Loaded
+	return slices.Equal(encode(t), encode(other))
+}
+
+// TermsRecord holds the terms that policy files gave in one month: those of each listed project, and the limits of each
+// plan and of the default section, which apply to other projects. It's empty if the month wasn't recorded.
+type TermsRecord map[string]Terms
+
+// DefaultKey is the key of the default limits in a TermsRecord. Every record has it.
+const DefaultKey = "default"
+
+const projectKeyPrefix = "project:"
+
+// PlanKey returns the key of a plan's limits in a TermsRecord.
+func PlanKey(name string) string { return "plan:" + name }
+
+// ProjectKey returns the key of a project's terms in a TermsRecord.
+func ProjectKey(id uuid.UUID) string { return projectKeyPrefix + id.String() }
+
+// Projects returns the IDs of the projects in the record, in any order.
+func (r TermsRecord) Projects() (ids []uuid.UUID) {
+	for key := range r {
+		text, isProject := strings.CutPrefix(key, projectKeyPrefix)
+		if id, err := uuid.Parse(text); isProject && err == nil {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// Since returns a copy of a policy file's terms in which each project's plan starts at the given time.
+func (r TermsRecord) Since(start time.Time) TermsRecord {
+	dated := make(TermsRecord, len(r))
+	for key, terms := range r {
+		if terms.Plan != "" && strings.HasPrefix(key, projectKeyPrefix) {
+			terms.Plans = []PlanStart{{terms.Plan, start.UTC()}}
+		}
+		dated[key] = terms
+	}
+	return dated
+}
+
+// merged returns a new record that combines r and other. It leaves out the rows of other that would exceed maxTerms.
+func (r TermsRecord) merged(other TermsRecord) TermsRecord {
+	all := make(TermsRecord, max(len(r), len(other)))
+	maps.Copy(all, r)
+	for _, key := range slices.Sorted(maps.Keys(other)) { // the default and the plans sort before the projects
+		if old, exists := all[key]; exists {
+			all[key] = old.merged(other[key])
+		} else if len(all) < maxTerms {
+			all[key] = other[key]
+		}
+	}
+	return all
 }

@@ -180,3 +180,30 @@ func TestUsage_AddsCreditColumnsOnceBackupEnds(t *testing.T) {
 	wantSums("after the backup", tables, 4, 5)
 	wantSums("a source with the columns", source, 4, 5)
 }
+
+func TestUsage_TermsTableMayBeMissingOnlyBeforeItWasAdded(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Start(t)
+	tables, err := openHistoryTables(server.URL())
+	must(t, err)
+	defer tables.db.Close()
+	must(t, tables.prepare(t.Context()))
+	source := usageTables{newHistoryTables(tables.db, true)}
+
+	// This is what restoring a dump of 0.29.0 with pg_restore --clean leaves behind.
+	const forget = "DELETE FROM gateway_audit.additions WHERE topic = 'terms'"
+	server.Exec(t, forget)
+	tables.migrated.Store(false)
+	must(t, tables.prepare(t.Context()))
+
+	server.Exec(t, "DROP TABLE gateway_audit.usage_terms")
+	if err := source.CheckTables(t.Context()); err == nil || !strings.Contains(err.Error(), "usage_terms") {
+		t.Errorf("checking a source whose table was dropped: got the error %v, want one that names usage_terms", err)
+	}
+
+	server.Exec(t, forget)
+	must(t, source.CheckTables(t.Context()))
+	if months, err := source.TermsMonths(t.Context()); err != nil || len(months) > 0 {
+		t.Errorf("reading a source that 0.29.0 wrote: got the months %v and the error %v, want neither", months, err)
+	}
+}

@@ -120,6 +120,18 @@ func (l *link) Remove(_ context.Context, p usage.Period) error {
 	return err
 }
 
+func (l *link) TermsMonths(context.Context) ([]usage.Period, error) {
+	return call(l, l.to.Usage.TermsMonths)
+}
+
+func (l *link) ReadTerms(_ context.Context, month usage.Period) (map[string]string, error) {
+	return call(l, func(ctx context.Context) (map[string]string, error) { return l.to.Usage.ReadTerms(ctx, month) })
+}
+
+func (l *link) SwapTerms(_ context.Context, month usage.Period, changes []usage.TermsChange) (int, error) {
+	return write(l, func(ctx context.Context) (int, error) { return l.to.Usage.SwapTerms(ctx, month, changes) })
+}
+
 func (l *link) Rows(_ context.Context, list, group string) ([]lists.Row, error) {
 	return call(l, func(ctx context.Context) ([]lists.Row, error) { return l.to.Lists.Rows(ctx, list, group) })
 }

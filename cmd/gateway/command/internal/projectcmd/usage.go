@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
 	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
 var usageRoute = adminclient.Route{Path: "usage", Timeout: time.Minute}
@@ -81,6 +82,9 @@ func explainUsage(env cli.Env, f usageFlags, header http.Header, rows []usageapi
 	}
 	if _, until := coveredPeriod(header); f.requested.Month != "" && until.Before(f.requested.Until) {
 		fmt.Fprintf(env.Stderr, "note: The month %s hasn't ended, so this is its usage so far.\n", f.requested.Month)
+	}
+	for _, note := range header.Values(usageapi.HeaderNote) {
+		fmt.Fprintln(env.Stderr, "note:", spelling.Printable(note))
 	}
 
 	env.Warn(f.caveats(header))

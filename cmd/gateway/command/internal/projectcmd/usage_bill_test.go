@@ -22,6 +22,7 @@ func TestUsageCommand_FailsOnlyForAnIncompleteBill(t *testing.T) {
 	admin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set(usageapi.HeaderUntil, "2020-12-01T00:00:00Z")
+		w.Header().Set(usageapi.HeaderNote, "This bill uses the current file.")
 		if month := r.URL.Query().Get("month"); month == "2020-11" || month == "" {
 			w.Header().Set(usageapi.HeaderIncomplete, "A gateway has crashed.")
 		}
@@ -39,6 +40,9 @@ func TestUsageCommand_FailsOnlyForAnIncompleteBill(t *testing.T) {
 		err := app.Run(t.Context(), cli.Env{Stdout: &stdout, Stderr: &stderr}, strings.Fields("usage --csv --admin "+admin.URL+" "+args))
 		if !errors.Is(err, want) || !strings.Contains(stdout.String(), "4711") {
 			t.Errorf("usage %s: got error %v, want %v and the rows\n%s%s", args, err, want, &stdout, &stderr)
+		}
+		if !strings.Contains(stderr.String(), "note: This bill uses the current file.") {
+			t.Errorf("usage %s printed %q, want the note", args, &stderr)
 		}
 		if strings.Contains(args, "2020-11") && !strings.Contains(stderr.String(), "warning: A gateway has crashed.") {
 			t.Errorf("usage %s printed %q, want the warning", args, &stderr)
