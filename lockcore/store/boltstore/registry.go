@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"os"
 	"slices"
 
@@ -22,6 +23,7 @@ type registryFile struct {
 	path     string
 	db       *bbolt.DB // nil if a missing file was opened read-only
 	identity *fileIdentity
+	index    projectIndex
 }
 
 // OpenRegistry opens the registry file at path for use as gateway.Config.Registry, creating the file and its directory
@@ -70,7 +72,7 @@ func (f *registryFile) Read(ctx context.Context, q changes.Query, visit func(cha
 	case q.Latest:
 		return f.readLatest(ctx, q, visit)
 	}
-	return f.visitSelected(ctx, func(tx *bbolt.Tx) ([]changes.Change, error) { return selectChanges(tx, q) }, visit)
+	return f.visitSelected(ctx, func(tx *bbolt.Tx) ([]changes.Change, error) { return f.selectChanges(tx, q) }, visit)
 }
 
 // visitSelected runs the selection function in a transaction, and calls visit for each result only after the
@@ -102,9 +104,8 @@ func (f *registryFile) visitSelected(ctx context.Context, selection func(*bbolt.
 	return nil
 }
 
-// selectChanges returns the changes that match q, which must not have Latest set. There is no project index, because a
-// full scan is fast enough for a single gateway.
-func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, err error) {
+// selectChanges returns the changes that match q, which must not have Latest set.
+func (f *registryFile) selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, err error) {
 	bucket := tx.Bucket(changesBucket)
 	if bucket == nil {
 		return nil, nil // the file was never initialized, and opening it read-only doesn't create the buckets
@@ -117,11 +118,16 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 		return changesWithNumbers(bucket, q.Numbers)
 	}
 
-	cursor := bucket.Cursor()
-	for k, v := cursor.Seek(appendInts(nil, max(q.From, 0))); k != nil; k, v = cursor.Next() {
-		if q.Project != uuid.Nil && isOfOtherProject(v, q.Project) {
-			continue
+	records := recordsFrom(bucket, q.From)
+	if q.Project != uuid.Nil {
+		numbers, err := f.index.numbersOf(bucket, q.Project, q.From)
+		if err != nil {
+			return nil, err
 		}
+		records = recordsWithNumbers(bucket, numbers)
+	}
+
+	for k, v := range records {
 		c, err := decodeChange(k, v)
 		if err != nil {
 			return nil, err
@@ -134,6 +140,29 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 		}
 	}
 	return selected, nil
+}
+
+// recordsFrom iterates over the keys and records of the changes, starting at a number.
+func recordsFrom(bucket *bbolt.Bucket, from int64) iter.Seq2[[]byte, []byte] {
+	return func(yield func(key, record []byte) bool) {
+		cursor := bucket.Cursor()
+		key, record := cursor.Seek(appendInts(nil, max(from, 0)))
+		for key != nil && yield(key, record) {
+			key, record = cursor.Next()
+		}
+	}
+}
+
+// recordsWithNumbers is like recordsFrom, but for the given numbers. It skips those that the bucket doesn't have.
+func recordsWithNumbers(bucket *bbolt.Bucket, numbers []int64) iter.Seq2[[]byte, []byte] {
+	return func(yield func(key, record []byte) bool) {
+		for _, number := range numbers {
+			key := appendInts(nil, number)
+			if record := bucket.Get(key); record != nil && !yield(key, record) {
+				return
+			}
+		}
+	}
 }
 
 // requireChange returns changes.ErrMissingChange unless the bucket contains the given change. It returns nil for the
@@ -158,13 +187,7 @@ func isSelected(c changes.Change, q changes.Query) bool {
 }
 
 func changesWithNumbers(bucket *bbolt.Bucket, numbers []int64) (selected []changes.Change, err error) {
-	for _, number := range slices.Compact(slices.Sorted(slices.Values(numbers))) {
-		key := appendInts(nil, number)
-		record := bucket.Get(key)
-		if record == nil {
-			continue
-		}
-
+	for key, record := range recordsWithNumbers(bucket, slices.Compact(slices.Sorted(slices.Values(numbers)))) {
 		c, err := decodeChange(key, record)
 		if err != nil {
 			return nil, err

@@ -68,11 +68,9 @@ func encodeChange(c changes.Change) []byte {
 
 // decodeChange decodes a record. It copies the data, so the result remains valid after the transaction ends.
 func decodeChange(key, record []byte) (c changes.Change, err error) {
-	if len(key) != 8 || len(record) < changeHeader {
-		return c, errDamagedChange
+	if c.Number, c.Project, err = decodeChangeHead(key, record); err != nil {
+		return c, err
 	}
-	c.Number = decodeInt(key)
-	c.Project = uuid.UUID(record[:16])
 	c.Stamp = uuid.UUID(record[16:32])
 	c.Time = time.UnixMilli(decodeInt(record[32:])).UTC()
 
@@ -89,7 +87,10 @@ func decodeChange(key, record []byte) (c changes.Change, err error) {
 	return c, nil
 }
 
-// isOfOtherProject reports whether a record belongs to a different project, without fully decoding it.
-func isOfOtherProject(record []byte, project uuid.UUID) bool {
-	return len(record) >= changeHeader && uuid.UUID(record[:16]) != project
+// decodeChangeHead returns a change's number and project, without fully decoding it.
+func decodeChangeHead(key, record []byte) (number int64, project uuid.UUID, err error) {
+	if len(key) != 8 || len(record) < changeHeader {
+		return 0, uuid.Nil, errDamagedChange
+	}
+	return decodeInt(key), uuid.UUID(record[:16]), nil
 }
