@@ -5,12 +5,17 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math"
 	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/gofiber/fiber/v2"
 	"github.com/gofiber/fiber/v2/utils"
 	"github.com/google/uuid"
 
@@ -18,6 +23,9 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/customers"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/testkit/redistest"
+	"github.com/project-locks/gateway/stores"
 )
 
 func TestClient_FollowsACustomerFromSignUpToTheBill(t *testing.T) {
@@ -60,6 +68,9 @@ func TestClient_FollowsACustomerFromSignUpToTheBill(t *testing.T) {
 		}
 		if got, want := strings.Join(lines, ", "), "acme pro 3 6 of 1000, initech pro 0 0 of 1000"; got != want {
 			t.Errorf("BillSoFar has the lines %q, want %q", got, want)
+		}
+		if plans := bill.Lines[0].Plans; len(plans) != 2 || plans[0].Plan != "free" || plans[1].Since.IsZero() {
+			t.Errorf("BillSoFar has the plans %+v, want free and then pro", plans)
 		}
 		if len(bill.Gaps) != 1 || bill.Gaps[0].Cause != "began" || bill.Gaps[0].Until.IsZero() {
 			t.Errorf("BillSoFar of a new gateway has the gaps %+v, want one from before counting began", bill.Gaps)
@@ -336,4 +347,93 @@ func TestCustomers_AreUnavailableIfNothingCouldBeSent(t *testing.T) {
 	must(t, s.Customers().Check(t.Context()))
 	must(t, s.Close())
 	wantKind(t, "IssueKey after Close", errorOf(s.Customers().IssueKey(t.Context(), id, customers.KeyOptions{})), customers.ErrUnavailable)
+}
+
+func TestKeys_AreListedWhileTheirLastUseIsUnreadable(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, shopPolicy, gateway.Config{
+		Stores: stores.FromSettings, Registry: stores.Registry, Logger: slog.New(slog.DiscardHandler),
+		Env: []string{
+			"GATEWAY_REGISTRY=bolt://" + filepath.Join(t.TempDir(), "registry.db"),
+			"GATEWAY_AUDIT_HISTORY=redis://" + redistest.FreeAddr(t), "GATEWAY_SHUTDOWN_TIMEOUT=1s",
+		},
+	})
+	key := signUp(t, s.Customers(), "acme")
+
+	keys, err := s.Customers().Keys(t.Context(), key.Project)
+	if err != nil || len(keys) != 1 || len(keys[0].Warnings) != 1 {
+		t.Errorf("Keys returned %+v, %v, want the key with a warning", keys, err)
+	}
+	wantKind(t, "Quota", errorOf(s.Customers().Quota(t.Context(), key.Project)), customers.ErrUnavailable)
+	wantKind(t, "Requests", errorOf(s.Customers().Requests(t.Context(), key.Project, "abc")), customers.ErrUnavailable)
+	_ = s.Close() // it may report the audit events that it couldn't store
+}
+
+func TestCustomers_SeeEachOthersWritesImmediately(t *testing.T) {
+	t.Parallel()
+	url := pgtest.Start(t).URL()
+	config := gateway.Config{
+		Stores: stores.FromSettings, Registry: stores.Registry, Secret: strings.Repeat("s", 32),
+		Env: []string{"GATEWAY_STORE=" + url, "GATEWAY_REGISTRY=" + url},
+	}
+	one, two := newShop(t, shopPolicy, config), newShop(t, shopPolicy, config)
+	key := signUp(t, one.Customers(), "acme")
+	two.order(key.Secret, http.StatusOK)
+
+	for _, plan := range []string{"pro", "free", "pro"} {
+		must(t, errorOf(one.Customers().Update(t.Context(), key.Project, customers.Plan(plan))))
+		if quota, err := two.Customers().Quota(t.Context(), key.Project); err != nil || quota.Plan != plan {
+			t.Errorf("Quota on the other gateway: got the plan %q, %v, want %q", quota.Plan, err, plan)
+		}
+	}
+}
+
+func TestApp_ServesTheRegistryOnlyIfThereAreManagers(t *testing.T) {
+	t.Parallel()
+	for name, row := range map[string]struct {
+		config       gateway.Config
+		wantStatus   int
+		wantWarnings int
+	}{
+		"without managers": {config: gateway.Config{}, wantStatus: http.StatusNoContent},
+		"with managers":    {config: withManagers(), wantStatus: http.StatusUnauthorized, wantWarnings: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			log := &testkit.Log{}
+			row.config.Logger = log.Logger()
+			s := newShop(t, "routes: {/registry: {auth: off}}", row.config)
+			s.app.Get("/registry/gifts", func(c *fiber.Ctx) error { return c.SendStatus(http.StatusNoContent) })
+
+			response, err := s.app.Test(httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/registry/gifts", nil), -1)
+			must(t, err)
+			if response.StatusCode != row.wantStatus {
+				t.Errorf("GET /registry/gifts: got status %d, want %d", response.StatusCode, row.wantStatus)
+			}
+			if got := log.Count("serves /registry itself"); got != row.wantWarnings {
+				t.Errorf("got %d warnings about the route, want %d:\n%s", got, row.wantWarnings, log)
+			}
+		})
+	}
+}
+
+func TestChanges_IncludeThoseMadeAfterAnEarlierRead(t *testing.T) {
+	t.Parallel()
+	c := newShop(t, shopPolicy, gateway.Config{}).Customers()
+	id := signUp(t, c, "acme").Project
+	wantNumbers := func(want ...int64) {
+		t.Helper()
+		var got []int64
+		for change, err := range c.Changes(t.Context(), id) {
+			must(t, err)
+			got = append(got, change.Number)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("Changes returned the numbers %v, want %v", got, want)
+		}
+	}
+
+	wantNumbers(1, 2)
+	signUp(t, c, "globex")
+	must(t, errorOf(c.Remove(t.Context(), id)))
+	wantNumbers(1, 2, 5, 6)
 }
