@@ -78,7 +78,9 @@ export class Overlap {
     })
     stopTimer()
 
-    if (this.#open.has(endpoint)) this.#noteFailure(endpoint, new Timeout(`no response after ${changeAfter / 1000} s`))
+    if (!this.#open.has(endpoint)) return
+    const silence = new Timeout(`no response after ${changeAfter / 1000} s`)
+    this.#noteFailure(endpoint, /** @type {Failure} */ (silence))
   }
 
   /**
