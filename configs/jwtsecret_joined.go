@@ -22,7 +22,7 @@ func (v *validator) keepJoined(last keyVersion, data []byte, inFile []Secret) (s
 
 	joined = map[string]bool{}
 	for _, line := range secretLines(input.Text(data)) {
-		position := slices.Index(texts, line.text) // -1 for a comment
+		position := slices.Index(texts, line.text) // -1 for a skipped line
 		wasIntact := slices.Contains(before, line.text) && !last.joined[line.text]
 		if position < 0 || wasIntact {
 			continue

@@ -88,10 +88,29 @@ func TestSecret_RefusesPathsAndVariables(t *testing.T) {
 	}
 }
 
-func TestFollowKeys_KeepsOldSecretWhenNewOneIsAppendedToSameLine(t *testing.T) {
-	// Each capital letter expands to a valid secret, and s to a string that is one byte too short.
+func TestSecretFile_RefusesGuessableLineAmongSeveral(t *testing.T) {
+	for _, line := range []string{
+		"Production signing secret, rotated in March",
+		"Production\tsigning\tsecret,\trotated\tin\tMarch",
+		"Production\u00a0signing\u00a0secret,\u00a0rotated\u00a0in\u00a0March",
+		strings.Repeat("=", 40),
+		strings.Repeat("─", 40),
+		strings.Repeat("changeme", 4),
+	} {
+		refuse(t, secretFile(t, line+"\n"+random), "line 1: "+badsecret.Guessable)
+		refuse(t, secretFile(t, header+"\n"+random+"\n\n"+line), "line 4: "+badsecret.Guessable)
+
+		if got := secretTexts(accept(t, secretFile(t, header+"\n"+line+"\n"+line), "")); !slices.Equal(got, []string{line}) {
+			t.Errorf("%q as the only secret: got secrets %q, want it accepted", line, got)
+		}
+	}
+}
+
+func TestFollowKeys_SurvivesMistakesInTheSecretFile(t *testing.T) {
+	// A, B and C expand to random secrets, W and N to sentences, s to a string that is one byte too short, and n to a short note.
 	expand := strings.NewReplacer(
-		"A", strings.Repeat("a", 32), "B", strings.Repeat("b", 32), "C", strings.Repeat("c", 32), "s", strings.Repeat("s", 31),
+		"A", "a"+random[:31], "B", "b"+random[:31], "C", "c"+random[:31], "s", "s"+random[:30],
+		"W", "correct horse battery staple, twice over", "N", "Production signing secret, rotated in March", "n", "the new one",
 	).Replace
 
 	for name, c := range map[string]struct {
@@ -112,6 +131,16 @@ func TestFollowKeys_KeepsOldSecretWhenNewOneIsAppendedToSameLine(t *testing.T) {
 		"the line isn't new":      {[]string{"A\nAB", "AB"}, "AB", 0},
 		"it was removed earlier":  {[]string{"A", "C", "AB"}, "AB", 0},
 		"added back, and removed": {[]string{"A", "AB", "A\nAB", "AB"}, "AB", 0},
+
+		"a note is skipped":                {[]string{"A", "N\nA"}, "A", 1},
+		"a note stays skipped":             {[]string{"A", "N\nA", "N\nA\nB"}, "A B", 1},
+		"a leaked secret goes with a note": {[]string{"A", "N\nn\nB"}, "B", 2},
+		"a note becomes a comment":         {[]string{"A", "N\nA", "# N\nA"}, "A", 0},
+		"only notes are refused":           {[]string{"A", "N\nW"}, "A", 0},
+		"a trailing comment is refused":    {[]string{"A", "A # n\nB"}, "A", 0},
+		"a public key is refused":          {[]string{"A", "{\n\"kty\": \"OKP\",\n\"x\":\"B\"\n}"}, "A", 0},
+		"a passphrase in use stays":        {[]string{"W", "W\nA", "A\nW"}, "A W", 1},
+		"a passphrase replaces a secret":   {[]string{"A", "W"}, "W", 0},
 	} {
 		s, err := Load(secretFile(t, expand(c.versions[0])))
 		if err != nil {
@@ -133,7 +162,8 @@ func TestFollowKeys_KeepsOldSecretWhenNewOneIsAppendedToSameLine(t *testing.T) {
 		_ = files.Close()
 
 		problems, _ := badsecret.Problems(current.Warnings)
-		if got := secretTexts(current); !slices.Equal(got, strings.Fields(expand(c.want))) || len(problems) != c.problems {
+		want := strings.Split(expand(strings.ReplaceAll(c.want, " ", "\n")), "\n")
+		if got := secretTexts(current); !slices.Equal(got, want) || len(problems) != c.problems {
 			t.Errorf("%s: after %q, got secrets %q and problems %v, want %q and %d", name, c.versions, got, problems, c.want, c.problems)
 		}
 	}

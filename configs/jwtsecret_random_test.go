@@ -72,8 +72,11 @@ func wantSignsKeys(t *testing.T, secret string) {
 		t.Fatalf("%q in the variable: got secrets %q and error %v, want it accepted", secret, got, err)
 	}
 
-	inFile, err := new(validator).parseSecretFile([]byte(secret + "\n"))
+	inFile, err := new(validator).parseSecretFile([]byte(secret+"\n"), nil)
 	if got := textsOf(inFile); err != nil || slices.Index(got, secret) != 0 {
 		t.Fatalf("%q in a file: got secrets %q and error %v, want it accepted", secret, got, err)
+	}
+	if isGuessable(secret) {
+		t.Fatalf("%q counts as guessable, want it accepted as one of several secrets", secret)
 	}
 }

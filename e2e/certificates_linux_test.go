@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -104,6 +105,54 @@ func TestCertificates_FailedOrderIsAProblemUntilAnyGatewaySucceeds(t *testing.T)
 		return !strings.Contains(notices, "certificate")
 	})
 	authority.wantIssued("for two gateways", 1)
+}
+
+func TestCertificates_SurviveReplacingAPassphrase(t *testing.T) {
+	t.Parallel()
+	const setting = "GATEWAY_JWT_SECRET_FILE"
+	const passphrase = "correct horse battery staple, and enough further words to need two lines of base64"
+	port80 := redistest.FreeAddr(t)
+	authority := startPebble(t, port80, 90*24*time.Hour)
+
+	_, command, _ := strings.Cut(harness.ReadFile(t, fixture.PageSection(t, harness.RepoPath("docs/keys.md"), "Replace a passphrase")), "```sh\n")
+	command, _, _ = strings.Cut(command, "```")
+	dir := t.TempDir()
+	harness.RunShell(t, `cd "$DIR"`+"\n"+strings.Replace(command, "your passphrase", passphrase, 1), "DIR="+dir)
+
+	store := harness.StartRedis(t).URL()
+	start := func(secret, keySet, redirects string) *harness.Gateway {
+		g := harness.New(t, harness.Settings{
+			"GATEWAY_JWT_SECRET": "", setting: harness.WriteFile(t, "secret", secret), "GATEWAY_JWKS_FILE": keySet,
+			"GATEWAY_STORE": store, "GATEWAY_REDIRECT_ADDR": redirects,
+		})
+		authority.use(g)
+		g.Run()
+		return g
+	}
+	keySet := filepath.Join(dir, "old-secret.json")
+	first := start(passphrase, keySet, port80)
+	second := start(passphrase, keySet, "127.0.0.1:0")
+	untilAllServe(t, "", first, second)
+
+	oldKey := createKey(t, harness.Settings{"GATEWAY_JWT_SECRET": passphrase}, "--project", uuid.NewString())
+	owner := uuid.New()
+	forDomain(first.ClientWith(t, oldKey)).Acquire("key", owner, 600).Granted(http.StatusCreated)
+
+	secret := harness.NewSecret()
+	for _, g := range []*harness.Gateway{first, second} {
+		reloadWith(t, g, setting, secret)
+		testkit.Eventually(t, "the old key still works, and counts as old", func() bool {
+			forDomain(g.ClientWith(t, oldKey)).Renew("key", owner, 600).Granted(http.StatusOK)
+			_, metrics := g.AdminGet("/metrics")
+			return !strings.Contains(metrics, "\ngateway_old_secret_requests_total 0\n")
+		})
+	}
+
+	// This gateway has never seen the passphrase, and can get the certificate only from the store.
+	third := start(secret, "", "127.0.0.1:0")
+	untilAllServe(t, "", first, second, third)
+	forDomain(third.ClientWith(t, oldKey)).Read("key").Want(http.StatusUnauthorized, "unauthorized")
+	authority.wantIssued("after the passphrase was replaced", 1)
 }
 
 func TestCertificates_RenewBehindBalancerWithoutFailedRequests(t *testing.T) {

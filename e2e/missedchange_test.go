@@ -80,6 +80,10 @@ func TestStatus_ReportsSecretFileMistakesUntilFixed(t *testing.T) {
 	untilCodes(t, g, health.Critical, "secrets_joined")
 	client.Read("job").Free()
 
+	reloadWith(t, g, setting, "Production signing secret, rotated in March\n"+old)
+	untilCodes(t, g, health.Critical, "secret_guessable")
+	client.Read("job").Free()
+
 	// The manual's command has to work on a file with no trailing newline.
 	harness.Rewrite(t, g.Settings[setting], old)
 	section := fixture.PageSection(t, harness.RepoPath("docs/keys.md"), "Replace the secret")
