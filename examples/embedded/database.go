@@ -17,6 +17,8 @@ func (db database) has(name string) bool {
 }
 
 // create saves a new file atomically. The error is fs.ErrExist if the name is taken.
+//
+//nolint:gosec // the operator chooses the directory, and no name contains a client's text
 func (db database) create(name string, content []byte) error {
 	if err := os.MkdirAll(string(db), 0o700); err != nil {
 		return err

@@ -49,6 +49,9 @@ func (s saas) invoiceLastMonth(ctx context.Context, _ *locks.Lease) error {
 
 func invoicesFor(bill customers.Bill) (text []byte) {
 	for _, line := range bill.Lines {
+		if line.Project == ownProject {
+			continue
+		}
 		text = fmt.Appendf(text, "%s owes %d cents for the plan %q and used %d credits\n", line.Project, monthlyCents[line.Plan], line.Plan, line.Credits)
 	}
 	for _, gap := range bill.Gaps {

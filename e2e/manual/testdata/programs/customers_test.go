@@ -32,7 +32,6 @@ type saas struct {
 }
 
 func (s *saas) open() error {
-	var client *customers.Client
 	// fragment: customers-in-go.md g.Customers()
 
 	s.g = g
