@@ -171,8 +171,8 @@ func TestCheckAdd_ChangesNothing(t *testing.T) {
 	c := newShop(t, shopPolicy, gateway.Config{}).Customers()
 	must(t, c.CheckAdd(t.Context(), uuid.New(), customers.Plan("free")))
 
-	for change := range c.AllChanges(t.Context()) {
-		t.Errorf("CheckAdd stored %s, want no changes", change.Raw)
+	for change, err := range c.AllChanges(t.Context()) {
+		t.Errorf("AllChanges after CheckAdd: got %s, %v, want nothing", change.Raw, err)
 	}
 }
 

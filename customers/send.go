@@ -29,36 +29,40 @@ const (
 
 // send sends a call to the gateway at base and decodes the response.
 func (c *Client) send(ctx context.Context, base string, r call) error {
-	response, body, err := c.exchange(ctx, base, r)
+	response, err := c.exchange(ctx, base, r)
 	if err != nil {
 		return err
 	}
 
-	if response.StatusCode != http.StatusOK && response.StatusCode != http.StatusCreated {
-		return c.refusal(ctx, base, r, response, body)
+	if response.status != http.StatusOK && response.status != http.StatusCreated {
+		return c.refusal(ctx, base, r, response)
 	}
-	if !r.accept(body) {
-		return fmt.Errorf("status %d, but %w", response.StatusCode, ErrNoRegistry)
+	if !r.accept(response.body) {
+		return fmt.Errorf("status %d, but %w", response.status, ErrNoRegistry)
 	}
 	return nil
 }
 
-// exchange sends a call and reads the response's body.
-func (c *Client) exchange(ctx context.Context, base string, r call) (*http.Response, []byte, error) {
+// reply is a response that was read to its end.
+type reply struct {
+	status    int
+	requestID string
+	body      []byte
+}
+
+// exchange sends a call and reads the response.
+func (c *Client) exchange(ctx context.Context, base string, r call) (reply, error) {
 	if err := ctx.Err(); err != nil {
-		return nil, nil, unavailable(err)
+		return reply{}, unavailable(err)
 	}
 
-	timeout, maxBody := callTimeout, maxResponse
-	if r.isReport {
-		timeout, maxBody = reportTimeout, maxReport
-	}
+	timeout, maxBody := r.limits()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	request, err := c.newRequest(ctx, base, r)
 	if err != nil {
-		return nil, nil, kindError{err, ErrInvalid}
+		return reply{}, kindError{err, ErrInvalid}
 	}
 
 	client := *c.HTTPClient
@@ -66,22 +70,29 @@ func (c *Client) exchange(ctx context.Context, base string, r call) (*http.Respo
 	response, err := client.Do(request)
 	switch failedDial := dialErrorIn(err); {
 	case failedDial != nil:
-		return nil, nil, unavailable(fmt.Errorf("can't reach the gateway: %w", failedDial))
-	case errors.Is(err, locks.ErrClosed): // from the client of Gateway.Customers
-		return nil, nil, unavailable(errors.New("the gateway is closed"))
+		return reply{}, unavailable(fmt.Errorf("can't reach the gateway: %w", failedDial))
+	case errors.Is(err, locks.ErrClosed): // only the in-memory transport returns this
+		return reply{}, unavailable(errors.New("the gateway is closed"))
 	case err != nil:
-		return nil, nil, r.failed(fmt.Errorf("no response from %s: %w", request.URL.Host, mask.HTTPError(err, context.Canceled)))
+		return reply{}, r.failed(fmt.Errorf("no response from %s: %w", request.URL.Host, mask.HTTPError(err, context.Canceled)))
 	}
 	defer response.Body.Close() //nolint:errcheck // only read
 
 	body, err := io.ReadAll(io.LimitReader(response.Body, int64(maxBody)+1))
 	switch {
 	case err != nil:
-		return nil, nil, r.failed(fmt.Errorf("incomplete response from %s: %w", request.URL.Host, mask.HTTPError(err, context.Canceled)))
+		return reply{}, r.failed(fmt.Errorf("incomplete response from %s: %w", request.URL.Host, mask.HTTPError(err, context.Canceled)))
 	case len(body) > maxBody:
-		return nil, nil, r.failed(fmt.Errorf("the response from %s is larger than %d MiB", request.URL.Host, maxBody>>20))
+		return reply{}, r.failed(fmt.Errorf("the response from %s is larger than %d MiB", request.URL.Host, maxBody>>20))
 	}
-	return response, body, nil
+	return reply{status: response.StatusCode, requestID: response.Header.Get(protocol.HeaderRequestID), body: body}, nil
+}
+
+func (r call) limits() (timeout time.Duration, maxBody int) {
+	if r.isReport {
+		return reportTimeout, maxReport
+	}
+	return callTimeout, maxResponse
 }
 
 // dialErrorIn returns the failure to connect that caused err, or nil if there is none.
@@ -132,14 +143,14 @@ var kinds = map[string]error{
 }
 
 // refusal converts an unsuccessful response to an error.
-func (c *Client) refusal(ctx context.Context, base string, r call, response *http.Response, body []byte) error {
+func (c *Client) refusal(ctx context.Context, base string, r call, response reply) error {
 	var decoded struct{ Error, Code, Field, Outcome string }
-	_ = json.Unmarshal(body, &decoded) // a load balancer or upstream may not respond with JSON
+	_ = json.Unmarshal(response.body, &decoded) // a load balancer or upstream may not respond with JSON
 
-	status := response.StatusCode
+	status := response.status
 	err := &Error{
 		Status: status, Code: decoded.Code, Field: decoded.Field, Message: cmp.Or(decoded.Error, http.StatusText(status)),
-		RequestID: response.Header.Get(protocol.HeaderRequestID),
+		RequestID: response.requestID,
 	}
 
 	// A registry never returns 404 for the project list and never reports an upstream error. Either one means that the
