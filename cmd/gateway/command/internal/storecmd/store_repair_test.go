@@ -195,7 +195,7 @@ func TestMissingTable_BackupFailsIfAPartitionIsDetached(t *testing.T) {
 func TestMissingTable_BackupFailsIfItLacksUsage(t *testing.T) {
 	server, locks := pgtest.Start(t), "bolt://"+t.TempDir()+"/locks.db"
 	for _, tables := range []string{
-		"usage", "usage_hours", "usage_days", "usage_months", "usage_callers", "usage_periods", "usage_writers", "lists",
+		"usage", "usage_hours", "usage_days", "usage_months", "usage_callers", "usage_periods", "usage_writers", "usage_terms", "lists",
 		"usage, usage_callers, usage_periods, usage_writers, lists",
 	} {
 		t.Run(tables, func(t *testing.T) {
