@@ -108,7 +108,8 @@ func (s Source) withNames(ctx context.Context, q Query, result usage.Result) rep
 // is hard to take back.
 func (s Source) billOf(ctx context.Context, q Query, result usage.Result) (bill report, err error) {
 	if i := slices.IndexFunc(result.Gaps, usage.Gap.IsTemporary); i >= 0 {
-		return report{}, errors.New("the bill isn't complete yet: " + strings.TrimSuffix(result.Gaps[i].String(), "."))
+		reason := strings.TrimSuffix(result.Gaps[i].String(), ".")
+		return report{}, errors.New("a bill waits for all usage, for up to an hour after a crash: " + reason)
 	}
 
 	terms := monthTerms{start: q.Since, end: q.Until, file: result.Terms, isRecorded: len(result.Terms) > 0}

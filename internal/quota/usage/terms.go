@@ -69,8 +69,9 @@ func (t Terms) detail() int {
 
 // billsLike reports whether t and other give the same bill.
 func (t Terms) billsLike(other Terms) bool {
-	t.Loaded = other.Loaded
-	return slices.Equal(encode(t), encode(other))
+	hasSameLimits := t.RequestsPerMonth == other.RequestsPerMonth && t.CreditsPerMonth == other.CreditsPerMonth && t.BillingDay == other.BillingDay
+	hasSamePlans := slices.EqualFunc(t.Plans, other.Plans, func(a, b PlanStart) bool { return a.Plan == b.Plan && a.Since.Equal(b.Since) })
+	return t.Name == other.Name && t.Plan == other.Plan && hasSameLimits && hasSamePlans
 }
 
 // TermsRecord holds the terms that policy files gave in one month: those of each listed project, and the limits of each

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	termsPerSwap  = 250 // small enough not to delay lock requests in Redis
+	termsPerSwap  = 2500
 	termsAttempts = 5
 )
 

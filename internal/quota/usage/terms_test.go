@@ -134,6 +134,20 @@ func TestTerms_OutageAtTheEndOfAMonthHoldsBackItsBill(t *testing.T) {
 	})
 }
 
+func TestTerms_ReloadJustAfterMidnightKeepsBothPlans(t *testing.T) {
+	inBubble(t, func(_ *testing.T, s *server) {
+		time.Sleep(time.Until(at("2000-02-01 00:00").Add(-time.Second)))
+		m := s.gateway()
+		m.SetTerms(onFree)
+		sleep(2 * time.Second)
+		m.SetTerms(onPro)
+
+		sleep(writeInterval)
+		s.wantShop("2000-01", "shop free 0 free:01-31")
+		s.wantShop("2000-02", "shop pro 0 free:02-01 pro:02-01")
+	})
+}
+
 func TestTerms_AreWrittenAgainAfterDataLoss(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		m := s.gateway()

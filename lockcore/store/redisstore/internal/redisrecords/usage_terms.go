@@ -10,8 +10,10 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
-// The keys are described in usage_terms.lua.
-const termsMonthsKey = usagePrefix + "terms"
+const (
+	termsMonthsKey = usagePrefix + "terms" // the keys are described in usage_terms.lua
+	termsPerRun    = 250                   // maximum rows per run of that script, which blocks lock requests
+)
 
 func termsKey(month usage.Period) string { return termsMonthsKey + ":" + month.String() }
 
@@ -40,10 +42,18 @@ func (u usageKeys) ReadTerms(ctx context.Context, month usage.Period) (map[strin
 	})
 }
 
-func (u usageKeys) SwapTerms(ctx context.Context, month usage.Period, changes []usage.TermsChange) (int, error) {
-	args := []any{month.String()}
-	for _, change := range changes {
-		args = append(args, change.Key, change.Old, change.New)
+func (u usageKeys) SwapTerms(ctx context.Context, month usage.Period, changes []usage.TermsChange) (applied int, err error) {
+	for part := range slices.Chunk(changes, termsPerRun) {
+		args := []any{month.String()}
+		for _, change := range part {
+			args = append(args, change.Key, change.Old, change.New)
+		}
+
+		n, err := swapTerms.Run(ctx, u.client, []string{termsMonthsKey, termsKey(month)}, args...).Int()
+		if err != nil {
+			return 0, err
+		}
+		applied += n
 	}
-	return swapTerms.Run(ctx, u.client, []string{termsMonthsKey, termsKey(month)}, args...).Int()
+	return applied, nil
 }
