@@ -53,7 +53,6 @@ spec:
             - {name: GATEWAY_POLICY_FILE, value: /etc/gateway/policy/policy.yaml}
             - {name: GATEWAY_SHUTDOWN_DELAY, value: 5s} # time for all nodes to stop sending requests here
             - {name: GATEWAY_SHUTDOWN_TIMEOUT, value: 30s} # longer than your slowest request
-            - {name: GOMEMLIMIT, value: 900MiB} # about 90% of the limit below
             - {name: TMPDIR, value: /tmp} # the image's /data is read-only here
           # This probe passes only once the pod has reached its store, so a wrong URL or password halts the rollout.
           startupProbe:

@@ -5,9 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -18,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
-// podSpec holds a pod's memory and security settings.
+// podSpec holds a pod's security settings.
 type podSpec struct {
 	HostNetwork    bool            `yaml:"hostNetwork"`
 	HostPID        bool            `yaml:"hostPID"`
@@ -30,10 +28,8 @@ type podSpec struct {
 }
 
 type podContainer struct {
-	Name      string
-	Env       []struct{ Name, Value string }
-	Resources struct{ Limits struct{ Memory string } }
-	Security  securityContext `yaml:"securityContext"`
+	Name     string
+	Security securityContext `yaml:"securityContext"`
 }
 
 type securityContext struct {
@@ -107,49 +103,6 @@ func shippedManifests(t *testing.T) map[string]string {
 		}
 	}
 	return texts
-}
-
-func TestKubernetes_GoMemoryLimitFollowsContainerLimit(t *testing.T) {
-	for name, pod := range shippedPods(t) {
-		for _, c := range pod.Containers {
-			if c.Name != "gateway" {
-				continue
-			}
-			goLimit := ""
-			for _, v := range c.Env {
-				if v.Name == "GOMEMLIMIT" {
-					goLimit = v.Value
-				}
-			}
-			checkGoMemoryLimit(t, name, goLimit, c.Resources.Limits.Memory)
-		}
-	}
-
-	overlay := harness.ReadFile(t, "../../deploy/edge/kustomization.yaml")
-	advice := regexp.MustCompile(`With GATEWAY_HTTP2, use (\w+) and set[\s#]+GOMEMLIMIT to (\w+)`).FindStringSubmatch(overlay)
-	if advice == nil {
-		t.Fatal("found no advice about HTTP/2 in deploy/edge, want a memory limit and a GOMEMLIMIT")
-	}
-	checkGoMemoryLimit(t, "the advice about HTTP/2", advice[2], advice[1])
-}
-
-func checkGoMemoryLimit(t *testing.T, source, goLimit, limit string) {
-	t.Helper()
-	share := mebibytes(strings.TrimSuffix(goLimit, "B")) / mebibytes(limit)
-	if isClose := share >= 0.85 && share <= 0.92; !isClose {
-		t.Errorf("%s: got GOMEMLIMIT %q for the memory limit %q, want about 90%% of it", source, goLimit, limit)
-	}
-}
-
-// mebibytes converts a quantity like 900Mi or 2Gi. It returns 0 for any other format.
-func mebibytes(quantity string) float64 {
-	for unit, factor := range map[string]float64{"Mi": 1, "Gi": 1024} {
-		if number, found := strings.CutSuffix(quantity, unit); found {
-			n, _ := strconv.ParseFloat(number, 64)
-			return n * factor
-		}
-	}
-	return 0
 }
 
 func TestKubernetes_PodsMeetRestrictedSecurityLevel(t *testing.T) {

@@ -61,7 +61,7 @@ func TestNew_GatewaysCanSharePrometheusRegistry(t *testing.T) {
 func TestEmbedded_DoesNotLinkUnusedStoreDrivers(t *testing.T) {
 	linked, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "../..", "../../lockcore/store/boltstore", "../../gatewaytest").Output()
 	must(t, err)
-	for _, unwanted := range []string{"google.golang.org/grpc", "go-redis", "jackc/pgx"} {
+	for _, unwanted := range []string{"google.golang.org/grpc", "go-redis", "jackc/pgx", "automemlimit"} {
 		if strings.Contains(string(linked), unwanted) {
 			t.Errorf("an app with the local store links %s", unwanted)
 		}

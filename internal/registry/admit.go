@@ -15,7 +15,7 @@ import (
 )
 
 // maxWaitingKeys limits how many requests with an unknown API key may wait for the next registry read.
-var maxWaitingKeys = shares.ForUnknownKeys(clientconn.PublicLimit())
+func maxWaitingKeys() int { return shares.ForUnknownKeys(clientconn.PublicLimit()) }
 
 // ErrNotAKey is returned by Verify for credentials that the registry doesn't handle, such as signed keys.
 var ErrNotAKey = errors.New("the credential is neither an issued nor an adopted key")
@@ -167,7 +167,7 @@ func (r *Registry) awaitKeys() error {
 	}
 
 	defer f.waitingKeys.Add(-1)
-	if int(f.waitingKeys.Add(1)) > maxWaitingKeys {
+	if int(f.waitingKeys.Add(1)) > maxWaitingKeys() {
 		return errManyWaiting
 	}
 	return f.await(context.Background(), f.unknownKeys, unknownKeyPause+r.config.Timeout)

@@ -22,3 +22,25 @@ func TestDescriptors_LimitsMatchTheManual(t *testing.T) {
 		}
 	}
 }
+
+func TestPublicAdvice_NamesTheLimitThatApplies(t *testing.T) {
+	small := &Memory{Limit: 256 << 20, PerConnection: 128 << 10}
+	large := &Memory{Limit: 2 << 30, PerConnection: 128 << 10}
+
+	for _, c := range []struct {
+		files  descriptors
+		memory *Memory
+		want   string
+	}{
+		{files: 1024, want: "raise the limit on open files (now 1024)"},
+		{files: 1024, memory: small, want: "raise the limit on open files (now 1024)"},
+		{files: 4096, memory: small, want: "raise the memory limit (now 256 MiB) and raise the limit on open files (now 4096)"},
+		{files: 65536, memory: small, want: "raise the memory limit (now 256 MiB)"},
+		{files: 65536, memory: large, want: "add a gateway"},
+		{files: 65536, want: "add a gateway"},
+	} {
+		if got := publicAdvice(c.files, c.memory); got != c.want {
+			t.Errorf("%d open files and the memory %+v: got %q, want %q", c.files, c.memory, got, c.want)
+		}
+	}
+}

@@ -15,7 +15,7 @@ import (
 
 // MaxAwaitingKeys limits how many renewals may wait for an issuer's signing keys. Anyone can exhaust this limit by
 // sending tokens with made-up key ids, so it is kept separate from the limit in [Patience].
-var MaxAwaitingKeys = int64(shares.ForUnknownKeys(clientconn.PublicLimit()))
+func MaxAwaitingKeys() int64 { return int64(shares.ForUnknownKeys(clientconn.PublicLimit())) }
 
 // keyRetryInterval is the delay between attempts to verify a token. Retries are cheap, since no signature is checked
 // while the signing key is unknown.
@@ -33,7 +33,7 @@ func (a *Admission) verifyWithRetry(c *fasthttp.RequestCtx, credential []byte) (
 		return caller, err
 	}
 
-	limit := MaxAwaitingKeys
+	limit := MaxAwaitingKeys()
 	if !request.MayWait(c) { // keep forged renewals from using up the connections reserved for lock requests
 		limit = max(1, limit/8)
 	}

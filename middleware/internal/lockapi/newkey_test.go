@@ -79,10 +79,10 @@ func TestNewKey_LimitsRenewalsWaitingForTheKeySet(t *testing.T) {
 		status   int
 		after    time.Duration
 	}{
-		"the last renewal that may wait":  {"PATCH", requesttest.Pipe(), admission.MaxAwaitingKeys - 1, time.Hour, 503, admission.RenewPatience},
-		"one renewal too many":            {"PATCH", requesttest.Pipe(), admission.MaxAwaitingKeys, time.Hour, 503, 0},
+		"the last renewal that may wait":  {"PATCH", requesttest.Pipe(), admission.MaxAwaitingKeys() - 1, time.Hour, 503, admission.RenewPatience},
+		"one renewal too many":            {"PATCH", requesttest.Pipe(), admission.MaxAwaitingKeys(), time.Hour, 503, 0},
 		"the first at a full listener":    {"PATCH", requesttest.ConnAtCapacity(), 0, time.Hour, 503, admission.RenewPatience},
-		"one too many at a full listener": {"PATCH", requesttest.ConnAtCapacity(), max(1, admission.MaxAwaitingKeys/8), time.Hour, 503, 0},
+		"one too many at a full listener": {"PATCH", requesttest.ConnAtCapacity(), max(1, admission.MaxAwaitingKeys()/8), time.Hour, 503, 0},
 		"a client that has disconnected":  {"PATCH", closed, 0, time.Hour, 503, 0},
 		"a token that expires meanwhile":  {"PATCH", requesttest.Pipe(), 0, time.Second, 401, time.Second},
 		"an acquire":                      {"POST", requesttest.Pipe(), 0, time.Hour, 503, 0},

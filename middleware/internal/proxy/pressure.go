@@ -2,7 +2,6 @@ package proxy
 
 import (
 	"cmp"
-	"fmt"
 	"log/slog"
 	"net"
 	"net/netip"
@@ -13,7 +12,6 @@ import (
 	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 	"github.com/project-locks/gateway/internal/transport/shares"
-	"github.com/project-locks/gateway/internal/transport/socket"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
@@ -121,14 +119,11 @@ func (p *Proxy) warnAboutSpace(client net.Conn, route *route, verdict shares.Ver
 // describeLimit explains which connection limit was reached and what to do about it.
 func describeLimit(limit shares.Limit) string {
 	const check = "check whether an API is hanging; if not, "
-	raise := fmt.Sprintf("raise the limit on open files (now %d)", socket.MaxOpen())
-	if limit != shares.Descriptors && clientconn.PublicLimit() == clientconn.MaxPublic {
-		raise = "add a gateway"
-	}
+	raise := clientconn.PublicAdvice()
 
 	return [shares.Limits]string{
 		shares.Listener:    "the gateway was running out of client connections; " + check + raise,
-		shares.Descriptors: "the gateway was running out of upstream connections; " + check + raise,
+		shares.Descriptors: "the gateway was running out of upstream connections; " + check + clientconn.UpstreamAdvice(),
 		shares.Address: "one client address was running out of its share of connections; " + check +
 			"follow docs/load-balancers.md#clients-addresses if that address is your load balancer, or " + raise,
 	}[limit]

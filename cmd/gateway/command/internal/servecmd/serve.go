@@ -24,6 +24,7 @@ import (
 func serve(ctx context.Context, env cli.Env, _ []string) error {
 	settings, err := serverenv.ServingSettings(env, env.Environ)
 	if err == nil {
+		fitMemory(settings)
 		err = Run(ctx, env, settings, func(Server) { notifyReady() })
 	}
 	if err != nil {
