@@ -185,12 +185,17 @@ func (r *replication) update(c *confirmation) {
 }
 
 // noteConfirmation stores what a pipeline revealed about the primary at addr. If responding replicas didn't confirm it,
-// noteConfirmation starts the lag probes.
+// noteConfirmation starts the lag probes on all gateways.
 func (s *redisStore) noteConfirmation(addr string, c *confirmation) {
 	known := s.replicationAt(addr)
 	known.update(c)
 
-	if c.isMissed() && known.state() == confirming {
-		s.startLagProbes(addr, known)
+	if known.state() != confirming {
+		return
+	}
+
+	s.releases.follow(s.client) // to learn of other gateways' misses
+	if c.isMissed() && s.startLagProbes(addr) {
+		go s.announceMiss(addr)
 	}
 }

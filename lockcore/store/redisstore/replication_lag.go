@@ -32,7 +32,10 @@ package redisstore
 // off during one keeps granting locks until its replicas count as silent.
 //
 // The evidence is kept in memory, because it holds only for this gateway's timeout and only while it's fresh. Each gateway
-// therefore needs its own six seconds, also after a restart.
+// therefore needs its own six seconds, also after a restart. A client whose retries each reach another idle gateway would
+// see those outages add up, so the gateway that missed a confirmation announces it, and the others start probing too. An
+// announcement is no evidence, and probes never cause one, so gateways can't keep each other probing. A gateway that
+// doesn't get it starts at its next request or health check.
 
 import (
 	"context"
@@ -40,6 +43,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 )
 
@@ -127,11 +131,31 @@ func (m *missStreak) latestLag() lag {
 	return m.lag
 }
 
-// startLagProbes starts probing the primary at addr, unless the probes are already running. They need no signal to stop:
-// closing the store makes the current one fail.
-func (s *redisStore) startLagProbes(addr string, r *replication) {
-	if !r.isProbing.CompareAndSwap(false, true) {
+// announceMiss tells all gateways that the primary at addr missed a confirmation. It names the primary by one of its probe
+// projects, because gateways may know it under different addresses.
+func (s *redisStore) announceMiss(addr string) {
+	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
+	defer cancel()
+
+	for project, server := range s.probesAt(ctx, addr) {
+		_ = server.Publish(ctx, releasesChannel, missedPrefix+project.String()).Err() // best effort
 		return
+	}
+}
+
+// noteAnnouncedMiss starts probing a project's primary, unless this gateway never excuses a lag or never waits.
+func (s *redisStore) noteAnnouncedMiss(project uuid.UUID) {
+	if s.config.MinReplicas == 0 {
+		s.startLagProbes(s.addrOf(project))
+	}
+}
+
+// startLagProbes starts probing the primary at addr, and reports false if the probes were already running. They need no
+// signal to stop: closing the store makes the current one fail.
+func (s *redisStore) startLagProbes(addr string) bool {
+	r := s.replicationAt(addr)
+	if !r.isProbing.CompareAndSwap(false, true) {
+		return false
 	}
 
 	log := s.log
@@ -144,6 +168,7 @@ func (s *redisStore) startLagProbes(addr string, r *replication) {
 		defer r.isProbing.Store(false)
 		r.probeWhileMissed(log, waitLimit, func() *confirmation { return s.sendLagProbe(addr, waitLimit) })
 	}()
+	return true
 }
 
 // probeWhileMissed sends one probe after another until one isn't a miss. A lag may be over before anyone sees its warning

@@ -123,6 +123,8 @@ func TestLag_ExcusesOnlyPipelinesWhoseCheckAgrees(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := openAt(t, Config{URL: "redis://" + redistest.FreeAddr(t), Recovery: NoRecovery}, timeout, io.Discard) // never connects
+			s.releases.close()                                                                                         // a subscription would outlive the bubble
+
 			synctest.Test(t, func(t *testing.T) {
 				s.replicationAt("").misses.lag = lag{id: "a", expires: time.Now().Add(time.Second)}
 

@@ -212,3 +212,70 @@ func TestLaggingReplicas_CheckpointOf029ExcusesNothingAndEndsWithASilence(t *tes
 		t.Errorf("after a silence: got the checkpoint %q, want none", left)
 	}
 }
+
+// A load balancer sends each retry of a renewal to another gateway. If those only started probing then, their outages would
+// add up.
+func TestLaggingReplicas_AreNoticedByGatewaysWithoutRequests(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	l := startShard(t, timeout)
+	url := documentedUser(t, l.primary)
+	required := openSubscribed(t, Config{URL: url, MinReplicas: 1})
+	idle := []*redisStore{openSubscribed(t, Config{URL: url}), openSubscribed(t, Config{URL: url, Recovery: NoRecovery})}
+
+	l.pauseReplicas(t)
+	l.holder.fails(t, l.store, lockcore.Renew, errUnconfirmed)
+	for _, s := range idle {
+		testkit.Eventually(t, "an idle gateway notices the lag", s.replicationAt("").isLagging)
+		l.holder.gets(t, s, lockcore.Renew, lockcore.Extended)
+	}
+
+	l.holder.fails(t, required, lockcore.Renew, errUnconfirmed)
+	if required.replicationAt("").isProbing.Load() {
+		t.Error("with MinReplicas: got lag probes, want none")
+	}
+
+	for _, replica := range l.replicas {
+		do(t, replica, "client unpause")
+	}
+	for _, s := range append(idle, l.store) {
+		testkit.Eventually(t, "the probes end", func() bool { return !s.replicationAt("").isProbing.Load() })
+	}
+}
+
+func TestLaggingReplicas_AreNoticedOnAShardThatAGatewayHasNeverUsed(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	c := newClusterFixture(t, redistest.StartCluster(t))
+	node := (c.NodeOf(c.slot(t, uuid.Nil)) + 1) % len(c.Nodes)
+	primary := c.Nodes[node]
+	var l laggingShard
+	for range 2 {
+		l.replicas = append(l.replicas, c.AddReplica(t, primary, "--cluster-allow-replica-migration", "no")) // or one moves to another shard
+	}
+
+	config := Config{URL: c.URL(), Mode: Cluster}
+	busy, idle := openAt(t, config, timeout, io.Discard), openAt(t, config, timeout, io.Discard)
+	holder := newWorker(c.callerAt(t, busy, node).project)
+	testkit.Eventually(t, "the holder gets a confirmed lock", func() bool {
+		_, err := holder.try(busy, lockcore.Acquire)
+		return err == nil && busy.replicationAt(primary.Addr).state() == confirming
+	})
+	testkit.Eventually(t, "the idle gateway subscribes", func() bool {
+		_, err := newWorker(uuid.Nil).try(idle, lockcore.Read)
+		return err == nil && idle.Notified()
+	})
+
+	l.pauseReplicas(t)
+	holder.fails(t, busy, lockcore.Renew, errUnconfirmed)
+	testkit.Eventually(t, "the idle gateway notices the lag", idle.replicationAt(primary.Addr).isLagging)
+	holder.gets(t, idle, lockcore.Renew, lockcore.Extended)
+}
+
+// openSubscribed returns a store that has passed a health check and is receiving messages.
+func openSubscribed(t *testing.T, c Config) *redisStore {
+	t.Helper()
+	s := openAt(t, c, timeout, io.Discard)
+	testkit.Eventually(t, "the gateway subscribes", func() bool { return ping(s) == nil && s.Notified() })
+	return s
+}
