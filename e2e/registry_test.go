@@ -210,7 +210,7 @@ func TestRegistry_WorksAlongsidePolicyFile(t *testing.T) {
 		t.Errorf("with an entry in the file, the limit is %d, want the plan's 2000000", got)
 	}
 
-	// A file that drops the plan fails the strict check, but loads.
+	// A file that drops the plan fails the strict check, and a reload refuses it.
 	withoutPlan := strings.Replace(fleetPolicy, "pro:", "premium:", 1)
 	checked := maps.Clone(g.Settings)
 	checked["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", withoutPlan)
@@ -218,8 +218,8 @@ func TestRegistry_WorksAlongsidePolicyFile(t *testing.T) {
 		t.Errorf("check --strict with a file that drops a plan: got %+v, want a failure that names the plan", r)
 	}
 	harness.Rewrite(t, f.Policy, withoutPlan)
-	untilLimit(1_000_000)
-	g.UntilAdmin(t, "/readyz", "plan")
+	g.UntilAdmin(t, "/policy", "but registered projects use it")
+	untilLimit(2_000_000)
 }
 
 // hasLogged reports whether the service log has a line at the given level that contains all the words.
