@@ -22,8 +22,8 @@ type Terms struct {
 	RequestsPerMonth int64       `json:"requests_per_month,omitempty"`
 	CreditsPerMonth  int64       `json:"credits_per_month,omitempty"`
 	BillingDay       int         `json:"billing_day,omitempty"`
-	Plans            []PlanStart `json:"plans,omitempty"` // oldest first; never modified, because copies share it
-	Loaded           time.Time   `json:"loaded"`          // when a gateway loaded the policy file with these terms
+	Plans            []PlanStart `json:"plans,omitempty"` // each plan of the month, oldest first; copies share the slice, so never modify it
+	Loaded           time.Time   `json:"loaded"`          // time at which a gateway loaded the file with these terms
 }
 
 // PlanStart says when a project first had a plan in a month.

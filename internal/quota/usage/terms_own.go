@@ -24,7 +24,7 @@ type ownMonth struct {
 	terms     TermsRecord
 	first     time.Time // start of the plans in this gateway's first file of the month
 	isWritten bool
-	recheck   time.Time // when to verify the write, since a failover can undo it; zero if there is no need
+	recheck   time.Time // time at which to verify the write, which a failover can undo; zero if there is no need
 }
 
 // SetTerms tells the Meter that the gateway now serves with a policy file that has these terms. The Meter adds them to
