@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -33,7 +34,8 @@ func (p *Pool) confirmContainer(ctx context.Context, i *instance) error {
 
 	ctx, cancel := context.WithTimeout(ctx, containerLookupTimeout)
 	defer cancel()
-	found, err := p.lookUp(ctx, family, name)
+	// Root the name. With ndots above 0, the resolver would try the search domains first, which Docker only forwards.
+	found, err := p.lookUp(ctx, family, strings.TrimSuffix(name, ".")+".")
 
 	switch {
 	case found.isDockerDown: // containers can outlive the daemon, and none starts without it

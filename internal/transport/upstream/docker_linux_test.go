@@ -3,6 +3,7 @@ package upstream
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/netip"
@@ -30,9 +31,10 @@ type mockDNS struct {
 	mu      sync.Mutex
 	state   dnsState
 	address string
-	domain  string // if set, names outside it don't exist
-	queries int    // IPv4 queries since the last call to set
-	onQuery func() // called with mu held before each IPv4 response; may be nil
+	domain  string   // if set, names outside it don't exist
+	outside dnsState // the state for names with dots, which Docker forwards; listed has no effect
+	queries int      // IPv4 queries since the last call to set
+	onQuery func()   // called with mu held before each IPv4 response; may be nil
 }
 
 func startMockDNS(t *testing.T, address string) *mockDNS {
@@ -42,7 +44,7 @@ func startMockDNS(t *testing.T, address string) *mockDNS {
 	}
 	t.Cleanup(func() { _ = conn.Close() })
 
-	s := &mockDNS{PacketConn: conn, address: firstAddress}
+	s := &mockDNS{PacketConn: conn, address: firstAddress, outside: listed}
 	go func() {
 		for query := make([]byte, 1500); ; {
 			size, client, err := conn.ReadFrom(query)
@@ -74,12 +76,17 @@ func (s *mockDNS) respond(query []byte) []byte {
 		}
 	}
 
+	state := s.state
+	if s.outside != listed && strings.Count(question.Name.String(), ".") > 1 {
+		state = s.outside
+	}
+
 	switch {
-	case s.state == silent:
+	case state == silent:
 		return nil
-	case s.state == failing:
+	case state == failing:
 		m.RCode = dnsmessage.RCodeServerFailure
-	case s.state == deleted, !strings.HasSuffix(question.Name.String(), s.domain+"."):
+	case state == deleted, !strings.HasSuffix(question.Name.String(), s.domain+"."):
 		m.RCode = dnsmessage.RCodeNameError
 	case question.Type == dnsmessage.TypeA:
 		m.Answers = []dnsmessage.Resource{{
@@ -99,13 +106,13 @@ func (s *mockDNS) set(state dnsState, address string, onQuery func()) {
 
 // isolate reruns the test in its own network, whose name server is at the given IP address and where every address
 // accepts connections on port 80. It reports whether the caller is in that network.
-func isolate(t *testing.T, nameServer, searchDomain string) bool {
+func isolate(t *testing.T, nameServer, searchDomain string, ndots int) bool {
 	if !testkit.InNetworkNamespace(t) {
 		return false
 	}
 
 	config := filepath.Join(t.TempDir(), "resolv.conf")
-	text := "nameserver " + nameServer + "\nsearch " + searchDomain + "\noptions ndots:0\n"
+	text := fmt.Sprintf("nameserver %s\nsearch %s\noptions ndots:%d\n", nameServer, searchDomain, ndots)
 	if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +159,7 @@ func usedPool(t *testing.T, s *mockDNS, host string) *Pool {
 
 func TestDocker_ConnectsOnlyToTheNamedContainer(t *testing.T) {
 	t.Parallel()
-	if !isolate(t, "127.0.0.11", ".") {
+	if !isolate(t, "127.0.0.11", ".", 0) {
 		return
 	}
 
@@ -218,7 +225,7 @@ func TestDocker_ConnectsOnlyToTheNamedContainer(t *testing.T) {
 
 func TestDocker_OtherNameServersAreNotAskedToConfirm(t *testing.T) {
 	t.Parallel()
-	if !isolate(t, "127.0.0.12", ".") {
+	if !isolate(t, "127.0.0.12", ".", 0) {
 		return
 	}
 
@@ -232,7 +239,7 @@ func TestDocker_OtherNameServersAreNotAskedToConfirm(t *testing.T) {
 
 func TestDocker_NameFromASearchDomainKeepsItsAddress(t *testing.T) {
 	t.Parallel()
-	if !isolate(t, "127.0.0.11", "corp.example") {
+	if !isolate(t, "127.0.0.11", "corp.example", 0) {
 		return
 	}
 
@@ -245,5 +252,28 @@ func TestDocker_NameFromASearchDomainKeepsItsAddress(t *testing.T) {
 	s.set(failing, "", nil)
 	if got := reached(t.Context(), p); got != firstAddress {
 		t.Errorf("while DNS is failing: got %q, want %s", got, firstAddress)
+	}
+}
+
+func TestDocker_ConfirmsAContainerWhileOutsideDNSIsSilent(t *testing.T) {
+	t.Parallel()
+	if !isolate(t, "127.0.0.11", "corp.example", 2) {
+		return
+	}
+
+	s := startMockDNS(t, "127.0.0.11:53")
+	setOutside := func(state dnsState) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.outside = state
+	}
+
+	for _, host := range []string{"api", "api."} {
+		setOutside(deleted)
+		p := usedPool(t, s, host)
+		setOutside(silent)
+		if got := reached(t.Context(), p); got != firstAddress {
+			t.Errorf("connecting to %q: got %q, want %s", host, got, firstAddress)
+		}
 	}
 }
