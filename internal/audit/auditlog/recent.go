@@ -22,11 +22,12 @@ const (
 type recentEntries struct {
 	maxEntries, maxBytes int
 
-	mu    sync.Mutex
-	tiers [logqueue.High + 1]tier // indexed by priority
-	added int64                   // number of entries added since the start
-	count int
-	bytes int
+	mu     sync.Mutex
+	tiers  [logqueue.High + 1]tier // indexed by priority
+	excess tier                    // see history.FailureCounter
+	added  int64                   // number of entries added since the start
+	count  int
+	bytes  int
 
 	failures      history.FailureCounter
 	droppedExcess map[audit.Class]time.Time // end time of the latest excess failure that was dropped
@@ -56,7 +57,7 @@ func (r *recentEntries) add(e *audit.Entry) {
 
 	own := &r.tiers[priorityOf(e.Class())]
 	if r.failures.Count(e) {
-		own = &r.tiers[logqueue.Low]
+		own = &r.excess
 	}
 	for r.count > 0 && (r.count == r.maxEntries || r.bytes+len(e.Line) > r.maxBytes) {
 		r.evictOldest(r.tierToShrink())
@@ -69,22 +70,26 @@ func (r *recentEntries) add(e *audit.Entry) {
 	r.bytes += len(e.Line)
 }
 
-// tierToShrink returns the tier that has to give up an entry. Ownership changes keep up to three quarters of the space,
-// and routine successes and excess failures keep a quarter of the rest.
+// tierToShrink returns the tier that has to give up an entry. Ownership changes keep up to three quarters of the space.
+// Routine successes keep a quarter of the rest, less a small part for excess failures.
 func (r *recentEntries) tierToShrink() *tier {
-	low, normal, high := r.shareOf(logqueue.Low), r.shareOf(logqueue.Normal), r.shareOf(logqueue.High)
+	low, normal, high := &r.tiers[logqueue.Low], &r.tiers[logqueue.Normal], &r.tiers[logqueue.High]
+	rest := r.shareOf(low) + r.shareOf(normal) + r.shareOf(&r.excess)
+	forExcess := min(1.0/16, rest/8, r.shareOf(&r.excess))
+
 	switch {
-	case high > 0.75, low+normal == 0:
-		return &r.tiers[logqueue.High]
-	case low > (low+normal)/4:
-		return &r.tiers[logqueue.Low]
+	case r.shareOf(high) > 0.75, rest == 0:
+		return high
+	case r.shareOf(low) > rest/4-forExcess:
+		return low
+	case r.shareOf(&r.excess) > forExcess:
+		return &r.excess
 	}
-	return &r.tiers[logqueue.Normal]
+	return normal
 }
 
 // shareOf returns the fraction of the space that a tier takes, by count or by size, whichever is higher.
-func (r *recentEntries) shareOf(priority logqueue.Priority) float64 {
-	t := &r.tiers[priority]
+func (r *recentEntries) shareOf(t *tier) float64 {
 	return max(float64(len(t.entries))/float64(r.maxEntries), float64(t.bytes)/float64(r.maxBytes))
 }
 
@@ -93,8 +98,8 @@ func (r *recentEntries) evictOldest(t *tier) {
 	t.entries[0].entry = nil // lets the garbage collector free the entry
 	t.entries = t.entries[1:]
 	t.dropped = oldest.End()
-	if class := oldest.Class(); t != &r.tiers[priorityOf(class)] {
-		r.droppedExcess[class] = t.dropped
+	if t == &r.excess {
+		r.droppedExcess[oldest.Class()] = t.dropped
 	}
 
 	t.bytes -= len(oldest.Line)
@@ -105,7 +110,7 @@ func (r *recentEntries) evictOldest(t *tier) {
 // snapshot returns the entries, oldest first. The list is a copy, so that searches never block add.
 func (r *recentEntries) snapshot() []*audit.Entry {
 	r.mu.Lock()
-	all := slices.Concat(r.tiers[logqueue.Low].entries, r.tiers[logqueue.Normal].entries, r.tiers[logqueue.High].entries)
+	all := slices.Concat(r.tiers[logqueue.Low].entries, r.tiers[logqueue.Normal].entries, r.tiers[logqueue.High].entries, r.excess.entries)
 	r.mu.Unlock()
 
 	slices.SortFunc(all, func(a, b numberedEntry) int { return cmp.Compare(a.number, b.number) })

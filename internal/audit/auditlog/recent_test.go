@@ -73,3 +73,15 @@ func TestRecent_KeepsOtherProjectsErrorsDuringAFlood(t *testing.T) {
 		t.Errorf("got the removals %v, want them to include the flood's errors", removed)
 	}
 }
+
+func TestRecent_KeepsExcessErrorsOverSuccesses(t *testing.T) {
+	failures := historytest.Failures(audit.Forwarded, "a", time.Now(), 1000)
+	r := newRecentEntries(2000, recentBytes)
+	for _, e := range slices.Concat(failures, historytest.Entries(audit.Routine, 8000)) {
+		r.add(e)
+	}
+
+	if !slices.Equal(r.snapshot()[:len(failures)], failures) {
+		t.Error("8,000 successes evicted some of 1,000 errors, want all kept in a list of 2,000")
+	}
+}

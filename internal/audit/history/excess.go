@@ -9,15 +9,15 @@ import (
 )
 
 const (
-	// failuresPerMinute is how many of a project's errors and refusals are kept longer than successes, per minute and gateway.
+	// failuresPerMinute is how many of a project's errors and refusals count as ordinary events, per minute and gateway.
 	failuresPerMinute = 300
 	// maxCountedProjects bounds a FailureCounter. A project that floods the history is among the first in each minute.
 	maxCountedProjects = 10_000
 )
 
 // FailureCounter counts each project's errors and refusals per minute. Those beyond failuresPerMinute are excess. They
-// share the space of the routine events, so that one project's errors can't evict everyone else's. Requests without a
-// project count as one project.
+// are removed before other failures, so that one project's flood can't evict everyone else's. Steady failures below
+// that rate still can. Requests without a project count as one project.
 //
 // The zero value is ready to use. It isn't safe for concurrent use.
 type FailureCounter struct {

@@ -40,3 +40,22 @@ func TestSurplus_RemovesSuccessesFirstButLeavesThemAQuarter(t *testing.T) {
 		}
 	}
 }
+
+func TestSurplus_RemovesExcessErrorsAfterSuccessesBeyondTheirShare(t *testing.T) {
+	segments := []Segment{
+		{Name: "forwarded:1", Last: 1, Size: 100}, {Name: "forwarded:2", Last: 2, Size: 300},
+		{Name: "forwarded:excess-1", Last: 3, Size: 200}, {Name: "forwarded:excess-2", Last: 4, Size: 20},
+		{Name: "forwarded:routine:1", Last: 5, Size: 200}, {Name: "forwarded:routine:2", Last: 6, Size: 100},
+	}
+	for size, want := range map[int64][]string{
+		1000: nil,
+		900:  {"forwarded:routine:1"},
+		620:  {"forwarded:excess-1", "forwarded:routine:1"},
+		500:  {"forwarded:1", "forwarded:excess-1", "forwarded:routine:1"}, // the latest excess errors stay
+	} {
+		got := limits{now: time.UnixMicro(9), age: time.Hour, size: size}.surplus(segments)
+		if !slices.EqualFunc(got, want, func(s Segment, name string) bool { return s.Name == name }) {
+			t.Errorf("size limit %d: got surplus segments %v, want %v", size, got, want)
+		}
+	}
+}

@@ -32,6 +32,7 @@ func Run(t *testing.T, keeper audit.Keeper) {
 		"keeps changes of ownership longest":   keepsOwnership,
 		"removes successful requests first":    removesSuccessesFirst,
 		"removes excess errors first":          removesExcessFirst,
+		"keeps excess errors over successes":   keepsExcessOverSuccesses,
 		"knows what was removed early":         knowsRemovals,
 		"can be checked without a loss":        checksWithoutRemoving,
 		"reports an error when it can't read":  failsWhenClosed,
@@ -246,6 +247,23 @@ func removesExcessFirst(t *testing.T, keeper audit.Keeper) {
 	page := Find(t, h, audit.Query{Status: http.StatusBadGateway, Limit: 1})
 	if !Has(t, h, latest) || len(page.Entries) != 1 || page.Entries[0].RequestID != latest.RequestID {
 		t.Errorf("the flood's latest error must be found by id and by status: %s", latest.Line)
+	}
+}
+
+func keepsExcessOverSuccesses(t *testing.T, keeper audit.Keeper) {
+	h := open(t, keeper, audit.Retention{Size: 1 << 20})
+	failures := Failures(audit.Forwarded, Project, time.Now(), 1000)
+	Append(t, h, failures...)
+	successes := Entries(audit.Routine, 8000)
+	Append(t, h, successes...)
+
+	if Has(t, h, successes[0]) {
+		t.Fatal("8,000 successes fit in the history, want the oldest to be removed")
+	}
+	for _, i := range []int{0, 300, 999} {
+		if !Has(t, h, failures[i]) {
+			t.Errorf("8,000 successes removed error %d of 1,000, want it kept", i+1)
+		}
 	}
 }
 
