@@ -3,7 +3,7 @@ package eventcode
 // TooManyUploads is the code for an upload that was refused because the gateway had nowhere to keep its body.
 const TooManyUploads = "too_many_uploads"
 
-// TooLargeToBuffer is the message and audit reason for a body that wouldn't fit in TMPDIR even if it were the only one.
+// TooLargeToBuffer is the message and audit reason for a body that wouldn't fit in TMPDIR even if its volume were empty.
 const TooLargeToBuffer = "The request body is too large for the gateway's free disk space, so the request was not forwarded. " +
 	"Send a smaller body, or ask the gateway's operator for more space in TMPDIR."
 

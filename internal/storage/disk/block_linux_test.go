@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-func TestAvailable_IgnoresTheTransferSize(t *testing.T) {
-	virtiofs := syscall.Statfs_t{Bsize: 1 << 20, Frsize: 4096, Blocks: 1000, Bavail: 10}
-	if got, want := available(&virtiofs), int64(10*4096); got != want {
-		t.Errorf("available(%+v) = %d, want %d", virtiofs, got, want)
+func TestSpace_IgnoresTheTransferSizeAndReservedBlocks(t *testing.T) {
+	virtiofs := syscall.Statfs_t{Bsize: 1 << 20, Frsize: 4096, Blocks: 1000, Bfree: 60, Bavail: 10}
+	if got, want := spaceOf(&virtiofs), (Space{Free: 10 * 4096, Size: 950 * 4096}); got != want {
+		t.Errorf("spaceOf(%+v) = %+v, want %+v", virtiofs, got, want)
 	}
 }

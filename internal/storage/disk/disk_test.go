@@ -35,14 +35,14 @@ func TestTempFile_LeavesNothingBehind(t *testing.T) {
 	wantEmpty("after Close")
 }
 
-func TestFree_ReportsSpaceOrAMissingDirectory(t *testing.T) {
+func TestMeasure_ReportsSpaceOrAMissingDirectory(t *testing.T) {
 	dir := t.TempDir()
-	if free, err := Free(dir); err != nil || free <= 0 {
-		t.Errorf("Free(%q) = %d, %v, want some free space", dir, free, err)
+	if space, err := Measure(dir); err != nil || space.Free <= 0 || space.Size < space.Free {
+		t.Errorf("Measure(%q) = %+v, %v, want some free space, and at least that size", dir, space, err)
 	}
 
 	missing := filepath.Join(dir, "missing")
-	if free, err := Free(missing); free != Unknown && !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("Free(%q) = %d, %v, want fs.ErrNotExist", missing, free, err)
+	if space, err := Measure(missing); space.Free != Unknown && !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("Measure(%q) = %+v, %v, want fs.ErrNotExist", missing, space, err)
 	}
 }

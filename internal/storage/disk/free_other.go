@@ -2,4 +2,4 @@
 
 package disk
 
-func free(string) (int64, error) { return Unknown, nil }
+func measure(string) (Space, error) { return Space{Free: Unknown, Size: Unknown}, nil }

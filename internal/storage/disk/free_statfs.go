@@ -7,17 +7,21 @@ import (
 	"syscall"
 )
 
-func free(path string) (int64, error) {
+func measure(path string) (Space, error) {
 	var volume syscall.Statfs_t
 	if err := syscall.Statfs(path, &volume); err != nil {
-		return 0, &os.PathError{Op: "statfs", Path: path, Err: err}
+		return Space{}, &os.PathError{Op: "statfs", Path: path, Err: err}
 	}
-	return available(&volume), nil
+	return spaceOf(&volume), nil
 }
 
-func available(volume *syscall.Statfs_t) int64 {
+func spaceOf(volume *syscall.Statfs_t) Space {
 	if volume.Blocks == 0 { // some file systems don't report their size
-		return Unknown
+		return Space{Free: Unknown, Size: Unknown}
 	}
-	return int64(min(float64(volume.Bavail)*blockSize(volume), Unknown))
+
+	inBytes := func(blocks float64) int64 { return int64(min(blocks*blockSize(volume), Unknown)) }
+	available := float64(volume.Bavail) // without the blocks that are reserved for root
+	used := max(0, float64(volume.Blocks)-float64(volume.Bfree))
+	return Space{Free: inBytes(available), Size: inBytes(available + used)}
 }

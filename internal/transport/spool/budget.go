@@ -88,13 +88,6 @@ func (b *budget) setLimit(limit int) {
 	b.limit = limit
 }
 
-// mostForOne returns how many units an owner can take if nothing else is in use.
-func (b *budget) mostForOne() int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return shares.MostForOne(b.limit)
-}
-
 func (b *budget) used() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -26,7 +26,7 @@ const (
 
 // Reasons why a body can't be stored.
 var (
-	ErrTooLarge     = errors.New("the request body is too large for the free disk space") // even if it were the only one
+	ErrTooLarge     = errors.New("the request body is too large for the volume") // even if the volume were empty
 	ErrNoSpace      = errors.New("request bodies have used up their share of the disk space")
 	ErrTooManyFiles = errors.New("request bodies have used up their share of the file descriptors")
 	ErrUnusable     = errors.New("can't buffer request bodies in a temporary file") // always wraps the system's error
@@ -54,8 +54,8 @@ func (o Owner) arriving() Owner {
 
 // Spool holds the budgets for a set of bodies. It's safe for concurrent use.
 type Spool struct {
-	// FreeSpace returns the free bytes in the directory. Tests replace it before the first body arrives.
-	FreeSpace func(dir string) (int64, error)
+	// Measure returns the space on the directory's volume. Tests replace it before the first body arrives.
+	Measure func(dir string) (disk.Space, error)
 
 	dir     string
 	pages   *budget
@@ -64,14 +64,15 @@ type Spool struct {
 	written atomic.Int64 // bytes in the files; lags behind blocks, which are taken in advance
 
 	lastUnusable wait.LastTime // when a body last failed with ErrUnusable
-	lastTooLarge wait.LastTime // when a body last failed with ErrTooLarge
+	lastTooLarge wait.LastTime // when a body last didn't fit, regardless of the other bodies
+	lastLargest  atomic.Int64  // the most bytes that would have fit then
 }
 
 // New returns a Spool that keeps up to maxFiles temporary files in dir. It doesn't touch dir until a body needs it.
 func New(dir string, maxFiles int) *Spool {
-	s := &Spool{FreeSpace: disk.Free, dir: dir}
+	s := &Spool{Measure: disk.Measure, dir: dir}
 	s.pages = newBudget(memoryBudget / PageSize)
-	s.blocks = newBudget(0) // measureDisk sets the limit
+	s.blocks = newBudget(0) // checkDisk sets the limit
 	s.files = newBudget(maxFiles)
 	return s
 }
@@ -112,11 +113,8 @@ func (s *Spool) CheckLength(owner Owner, length int64) error {
 		return nil
 	}
 
-	if err := s.measureDisk(); err != nil {
+	if err := s.checkDisk(length - PageSize); err != nil { // the last page needs no disk space
 		return s.noted(err)
-	}
-	if length-PageSize > s.largestBody() { // the last page needs no disk space
-		return s.noted(ErrTooLarge)
 	}
 	if !s.blocks.allows(owner, blocksIn(onDisk-1)+1) {
 		return ErrNoSpace
@@ -127,16 +125,10 @@ func (s *Spool) CheckLength(owner Owner, length int64) error {
 	return nil
 }
 
-// largestBody returns how many bytes of a body fit in an otherwise empty Spool, as of the last measurement.
-func (s *Spool) largestBody() int64 { return memoryPerBody + int64(s.blocks.mostForOne())*blockSize }
-
-// noted returns err, and remembers it for Warnings if trying again won't help.
+// noted returns err, and remembers it for Warnings if the directory is unusable.
 func (s *Spool) noted(err error) error {
-	switch {
-	case errors.Is(err, ErrUnusable):
+	if errors.Is(err, ErrUnusable) {
 		s.lastUnusable.Note()
-	case errors.Is(err, ErrTooLarge):
-		s.lastTooLarge.Note()
 	}
 	return err
 }
@@ -149,8 +141,8 @@ func (s *Spool) Warnings() (warnings []string) {
 		warnings = append(warnings, prefix+"their temporary files couldn't be written; "+Advice)
 	}
 	if s.lastTooLarge.IsWithin(recently) {
-		warnings = append(warnings, fmt.Sprintf(prefix+"the free space in TMPDIR (%s) allows only about %s for one body; "+
-			"keep three times the size of your uploads free there, or set max_body to refuse them sooner", s.dir, humanize.BinarySize(s.largestBody())))
+		warnings = append(warnings, fmt.Sprintf(prefix+"the free space in TMPDIR (%s) allowed at most %s for one body; "+
+			"keep three times the size of your uploads free there, or set max_body to refuse them sooner", s.dir, humanize.BinarySize(s.lastLargest.Load())))
 	}
 	return warnings
 }
@@ -169,11 +161,8 @@ func (s *Spool) Usage() Usage {
 
 // takeBlock takes one block of disk space for a body of which length bytes have arrived.
 func (s *Spool) takeBlock(owner Owner, length int64) error {
-	if err := s.measureDisk(); err != nil {
+	if err := s.checkDisk(length); err != nil {
 		return err
-	}
-	if length > s.largestBody() {
-		return ErrTooLarge
 	}
 	if !s.blocks.take(owner) {
 		return ErrNoSpace
@@ -181,18 +170,42 @@ func (s *Spool) takeBlock(owner Owner, length int64) error {
 	return nil
 }
 
-// measureDisk updates the limit on disk space, which falls as other programs and gateways fill the volume.
-func (s *Spool) measureDisk() error {
+// checkDisk updates the limit on disk space, which falls as other programs and gateways fill the volume. It returns an
+// error if length bytes wouldn't fit even without the other bodies. Clients don't retry after ErrTooLarge, so it's only
+// for a body that freeing space wouldn't help.
+func (s *Spool) checkDisk(length int64) error {
 	before := s.written.Load()
-	free, err := s.FreeSpace(s.dir)
+	space, err := s.Measure(s.dir)
 	if err != nil {
 		return unusable(err)
 	}
 
 	// Files may have grown or been closed in the meantime. The lower figure keeps any byte from counting as both free and written.
-	written := min(before, s.written.Load())
-	s.blocks.setLimit(blocksIn((free + written) / 2))
+	free := space.Free + min(before, s.written.Load())
+	s.blocks.setLimit(blockLimit(free))
+
+	switch {
+	case length > largestBody(space.Size):
+		s.noteTooLarge(largestBody(space.Size))
+		return ErrTooLarge
+	case length > largestBody(free):
+		s.noteTooLarge(largestBody(free))
+		return ErrNoSpace
+	}
 	return nil
+}
+
+func (s *Spool) noteTooLarge(largest int64) {
+	s.lastLargest.Store(largest)
+	s.lastTooLarge.Note()
+}
+
+// blockLimit returns how many blocks the files may take if the volume has free bytes without them.
+func blockLimit(free int64) int { return blocksIn(free / 2) }
+
+// largestBody returns how many bytes of a lone body fit if the volume has free bytes.
+func largestBody(free int64) int64 {
+	return memoryPerBody + int64(shares.MostForOne(blockLimit(free)))*blockSize
 }
 
 // blocksIn returns the number of whole blocks in size bytes. The cap keeps the arithmetic on shares from overflowing.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storage/disk"
 	"github.com/project-locks/gateway/internal/transport/shares"
 )
 
@@ -28,7 +29,8 @@ var (
 // everything was released.
 func newSpool(t *testing.T, free *int64, maxFiles int) *Spool {
 	s := New(t.TempDir(), maxFiles)
-	s.FreeSpace = func(string) (int64, error) { return *free - s.Usage().Disk, nil }
+	size := *free
+	s.Measure = func(string) (disk.Space, error) { return disk.Space{Free: *free - s.Usage().Disk, Size: size}, nil }
 
 	t.Cleanup(func() {
 		if got := s.Usage(); got != (Usage{}) || s.blocks.used() != 0 {
@@ -189,6 +191,23 @@ func TestSpool_LimitFallsAsTheVolumeFills(t *testing.T) {
 	wantStore(t, s, project, mib, nil)
 }
 
+func TestSpool_BodyThatFitsTheEmptyVolumeCanBeRetried(t *testing.T) {
+	free := int64(100 * mib)
+	s := newSpool(t, &free, 100)
+
+	free = 8 * mib // another program has filled the volume, so one body gets 1 MiB of memory and 3 MiB of disk
+	wantStore(t, s, public, 5*mib, ErrNoSpace)
+	if err := s.CheckLength(public, 5*mib); !errors.Is(err, ErrNoSpace) {
+		t.Errorf("CheckLength on a nearly full volume: got %v, want ErrNoSpace", err)
+	}
+
+	free = 100 * mib
+	wantStore(t, s, public, 5*mib, nil)
+	if got := strings.Join(s.Warnings(), "; "); !strings.Contains(got, " 4 MiB ") {
+		t.Errorf("after the space was freed: got the warnings %q, want the limit of 4 MiB that applied", got)
+	}
+}
+
 func TestSpool_OneOwnerLeavesFilesForOthers(t *testing.T) {
 	s := newSpool(t, new(int64(100*mib)), 4)
 	const size = 2 * mib
@@ -299,7 +318,7 @@ func TestSpool_UnusableDirectoryAffectsOnlyLargeBodies(t *testing.T) {
 	wantStore(t, s, public, mib, nil)
 	wantStore(t, s, public, 2*mib, ErrUnusable)
 
-	s.FreeSpace = func(string) (int64, error) { return 100 * mib, nil } // as for a directory that is merely read-only
+	s.Measure = func(string) (disk.Space, error) { return disk.Space{Free: 100 * mib, Size: 100 * mib}, nil } // as if merely read-only
 	wantStore(t, s, public, 2*mib, ErrUnusable)
 
 	if err := CheckDir(missing); !errors.Is(err, ErrUnusable) {

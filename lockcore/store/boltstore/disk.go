@@ -7,9 +7,9 @@ import (
 
 // freeDisk returns the number of free bytes on the file system that contains path.
 func freeDisk(path string) int64 {
-	free, err := disk.Free(path)
-	if err != nil || free == disk.Unknown {
+	space, err := disk.Measure(path)
+	if err != nil || space.Free == disk.Unknown {
 		return history.Unlimited
 	}
-	return free
+	return space.Free
 }

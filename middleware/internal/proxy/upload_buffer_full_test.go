@@ -8,6 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
+	"github.com/project-locks/gateway/internal/storage/disk"
 	"github.com/project-locks/gateway/internal/transport/spool"
 )
 
@@ -20,7 +21,7 @@ func uploadOf(line string, size int, headers ...string) (request, body string) {
 // setFreeSpace gives the gateway a spool on a volume with this many bytes free.
 func (g *bufferingGateway) setFreeSpace(free int64) {
 	s := spool.New(g.t.TempDir(), 100)
-	s.FreeSpace = func(string) (int64, error) { return free - s.Usage().Disk, nil }
+	s.Measure = func(string) (disk.Space, error) { return disk.Space{Free: free - s.Usage().Disk, Size: free}, nil }
 	g.proxy.SetSpool(s)
 }
 
