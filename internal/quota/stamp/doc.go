@@ -18,7 +18,7 @@
 //	time       Unix seconds
 //	flags      1 byte
 //	counts     for each limit, its 4-byte id and its count
-//	seal       the project (16 bytes), the cost (8), and a GMAC (16) over the fields so far, the request id and the method
+//	seal       the cost in 4 bytes, and a 16-byte GMAC over the project, the fields so far, the request id and the method
 //	signature  16 bytes of an HMAC-SHA256 over the project, the fields above, the request id, the method and the URL
 //
 // The seal proves that the stamp is genuine, and the signature shows whether the URL has changed.

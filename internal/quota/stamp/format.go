@@ -3,8 +3,6 @@ package stamp
 import (
 	"encoding/binary"
 	"slices"
-
-	"github.com/google/uuid"
 )
 
 // A stamp's flags. The bits from auditShift on hold its AuditLevel.
@@ -21,10 +19,10 @@ const (
 const (
 	senderSize    = 8
 	limitIDSize   = 4
-	termsSize     = len(uuid.UUID{}) + 8 // the project and the cost
-	signatureSize = 16                   // also the size of the seal's GMAC
+	costSize      = 4  // enough for policy.MaxCost
+	signatureSize = 16 // also the size of the seal's GMAC
 
-	sealSize       = termsSize + signatureSize
+	sealSize       = costSize + signatureSize
 	paddedSealSize = sealSize / limitIDSize * (limitIDSize + 1)
 )
 
@@ -87,17 +85,6 @@ func appendCounts(counts []Count, b []byte) []Count {
 		b = b[limitIDSize+size:]
 	}
 	return counts
-}
-
-// appendTerms appends the part of the seal that precedes its GMAC.
-func appendTerms(b []byte, t *Tally) []byte {
-	b = append(b, t.Project[:]...)
-	return binary.BigEndian.AppendUint64(b, uint64(t.Cost)) //nolint:gosec // readTerms converts it back
-}
-
-func readTerms(b []byte, t *Tally) {
-	t.Project = uuid.UUID(b)
-	t.Cost = int64(binary.BigEndian.Uint64(b[len(t.Project):])) //nolint:gosec // it was an int64
 }
 
 // appendPadded appends a seal in the shape of counts, which is needed only so that a 0.29.0 app can parse the stamp.

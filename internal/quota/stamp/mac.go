@@ -21,11 +21,12 @@ type mac struct {
 
 // sealOf returns the GMAC in a stamp's seal. Every forwarded request needs one, and it's several times cheaper than
 // another HMAC. Its nonce must never repeat, which would take two senders with overlapping random ranges in one second.
-func (m *mac) sealOf(from origin, fields, terms []byte, r Request) []byte {
+func (m *mac) sealOf(from origin, fields []byte, t *Tally, r Request) []byte {
 	binary.BigEndian.PutUint64(m.nonce[:], from.sender+from.sequence)
 	binary.BigEndian.PutUint32(m.nonce[8:], uint32(from.time)) //nolint:gosec // the low bits are enough
 
-	m.message = append(m.message[:0], terms...)
+	m.message = append(m.message[:0], t.Project[:]...)
+	m.message = binary.AppendVarint(m.message, t.Cost)
 	m.message = appendWithLength(m.message, fields)
 	m.message = appendWithLength(m.message, r.ID)
 	m.message = append(m.message, r.Method...)

@@ -7,6 +7,7 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/binary"
 	"errors"
 	"math/rand/v2"
 	"sync"
@@ -32,7 +33,7 @@ const (
 var (
 	errNoKey     = errors.New("the app hasn't reached its store since startup")
 	errMalformed = errors.New("the header is malformed")
-	errSeal      = errors.New("it wasn't signed for this store, request id and method")
+	errSeal      = errors.New("it wasn't signed for this store, project, request id and method")
 	errUnsealed  = errors.New("it's from a 0.29.0 gateway, and wasn't signed for this store, project, request id, method and URL")
 	errAge       = errors.New("its time differs from the app's clock by more than an hour")
 	errUsed      = errors.New("it has been used before")
@@ -92,18 +93,16 @@ func (s *Signer) Append(b []byte, r Request, stamp *Stamp, now time.Time) []byte
 	stamp.origin = origin{sender: s.sender, sequence: s.sequence.Add(1), time: now.Unix()}
 	m.value = appendFields(m.value[:0], stamp)
 
-	m.seal = appendTerms(m.seal[:0], &stamp.Tally)
-	m.seal = append(m.seal, m.sealOf(stamp.origin, m.value, m.seal, r)...)
+	m.seal = binary.BigEndian.AppendUint32(m.seal[:0], uint32(stamp.Cost)) //nolint:gosec // see costSize
+	m.seal = append(m.seal, m.sealOf(stamp.origin, m.value, &stamp.Tally, r)...)
 	m.value = appendPadded(m.value, m.seal)
 
 	m.value = append(m.value, m.signatureOf(m.value, stamp.Project, r)...)
 	return base64.RawURLEncoding.AppendEncode(b, m.value)
 }
 
-// Accept fills in stamp from a header, provided that the header is valid for the request and hasn't been accepted
-// before. Otherwise it leaves stamp unchanged and says why.
-//
-// The project is needed only for a stamp from 0.29.0, which doesn't name its own.
+// Accept fills in stamp from a header, provided that the header is valid for the project's request and hasn't been
+// accepted before. Otherwise it leaves stamp unchanged and says why.
 func (s *Signer) Accept(header []byte, project uuid.UUID, r Request, stamp *Stamp, now time.Time) error {
 	if !s.HasKey() {
 		return errNoKey
@@ -141,10 +140,10 @@ func (m *mac) verify(header []byte, r Request, stamp *Stamp) (counts []byte, err
 		counts = counts[:len(counts)-paddedSealSize]
 		fields := signed[:len(signed)-paddedSealSize]
 		m.seal = appendUnpadded(m.seal[:0], signed[len(fields):])
-		if !hmac.Equal(m.seal[termsSize:], m.sealOf(stamp.origin, fields, m.seal[:termsSize], r)) {
+		stamp.Cost = int64(binary.BigEndian.Uint32(m.seal))
+		if !hmac.Equal(m.seal[costSize:], m.sealOf(stamp.origin, fields, &stamp.Tally, r)) {
 			return nil, errSeal
 		}
-		readTerms(m.seal, &stamp.Tally)
 	}
 
 	stamp.isSameURL = hmac.Equal(signature, m.signatureOf(signed, stamp.Project, r))

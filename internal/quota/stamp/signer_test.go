@@ -9,13 +9,15 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/policy"
 )
 
 var (
 	testTime    = time.Date(2027, 1, 8, 12, 0, 0, 0, time.UTC)
 	testRequest = Request{ID: "7d444840-9dc0-11d1-b245-5ffdce74fad2", Method: "POST", Target: []byte("/orders?page=2")}
 	testTally   = Tally{
-		Project: uuid.UUID{1}, IsBilled: true, IsPriced: true, IsMetered: true, Cost: 5,
+		Project: uuid.UUID{1}, IsBilled: true, IsPriced: true, IsMetered: true, Cost: policy.MaxCost,
 		Counts: []Count{{Limit: 7, Used: 1}, {Limit: 1 << 31, Used: 1 << 40}},
 	}
 )
@@ -33,14 +35,15 @@ func issue(gateway *Signer) []byte {
 }
 
 func accepts(app *Signer, header []byte) bool {
-	return app.Accept(header, uuid.Nil, testRequest, &Stamp{}, testTime) == nil
+	return app.Accept(header, testTally.Project, testRequest, &Stamp{}, testTime) == nil
 }
 
 func TestAccept_ReturnsTheStampOnlyForItsRequest(t *testing.T) {
 	type arrival struct {
 		Request
-		key string
-		at  time.Time
+		key     string
+		project uuid.UUID
+		at      time.Time
 	}
 	for _, c := range []struct {
 		name       string
@@ -54,6 +57,7 @@ func TestAccept_ReturnsTheStampOnlyForItsRequest(t *testing.T) {
 		{name: "another query", change: func(a *arrival) { a.Target = []byte("/orders?page=3") }, changesURL: true},
 		{name: "too old", change: func(a *arrival) { a.at = a.at.Add(maxAge + time.Second) }, wantErr: errAge},
 		{name: "another store", change: func(a *arrival) { a.key = "another key" }, wantErr: errSeal},
+		{name: "another project", change: func(a *arrival) { a.project = uuid.UUID{2} }, wantErr: errSeal},
 		{name: "another id", change: func(a *arrival) { a.ID = uuid.NewString() }, wantErr: errSeal},
 		{name: "another method", change: func(a *arrival) { a.Method = "PUT" }, wantErr: errSeal},
 	} {
@@ -66,10 +70,10 @@ func TestAccept_ReturnsTheStampOnlyForItsRequest(t *testing.T) {
 				want = Stamp{}
 			}
 
-			a := arrival{Request: testRequest, key: "key", at: testTime}
+			a := arrival{Request: testRequest, key: "key", project: testTally.Project, at: testTime}
 			c.change(&a)
 			var got Stamp
-			err := signerWith(a.key).Accept(header, uuid.UUID{2}, a.Request, &got, a.at)
+			err := signerWith(a.key).Accept(header, a.project, a.Request, &got, a.at)
 			if !errors.Is(err, c.wantErr) || !reflect.DeepEqual(got, want) {
 				t.Errorf("got %+v and the error %v, want %+v and %v", got, err, want, c.wantErr)
 			}

@@ -20,7 +20,7 @@ func (a *Admission) CountedInFront(c *fasthttp.RequestCtx, r *request.Record, pr
 		return nil
 	}
 
-	_ = a.acceptStamp(c, r, project) // FinishStamp logs the error, because a later checkpoint may identify another project
+	_ = a.acceptStamp(c, r, project) // FinishStamp logs the error
 	if !r.Stamp.IsSigned() || r.Stamp.Project != project {
 		return nil
 	}
@@ -48,7 +48,19 @@ func (a *Admission) acceptStamp(c *fasthttp.RequestCtx, r *request.Record, proje
 
 	header := &c.Request.Header
 	sent := stamp.Request{ID: r.RequestID, Method: r.Method, Target: header.RequestURI()}
-	return a.Stamps.Accept(header.Peek(protocol.HeaderCounted), project, sent, &r.Stamp, r.Time)
+	value := header.Peek(protocol.HeaderCounted)
+	err := a.Stamps.Accept(value, project, sent, &r.Stamp, r.Time)
+	if err == nil {
+		return nil
+	}
+
+	// The app may have refused the request before it knew the project, or only one of the two may need a credential.
+	// The project that the gateway names is safe to try, because the stamp is signed for it.
+	named, _ := uuid.ParseBytes(header.Peek(protocol.HeaderProjectID))
+	if named == project {
+		return err
+	}
+	return a.Stamps.Accept(value, named, sent, &r.Stamp, r.Time)
 }
 
 // followStamp returns what a gateway in front has counted for the project, or nil. If that gateway bills a fixed price
