@@ -33,6 +33,9 @@ const HeaderFence = "X-Volcano-Fence"
 // See package stamp.
 const HeaderCounted = "X-Volcano-Counted"
 
+// HeaderVia marks each pass of a request through a gateway, so that forwarding loops can be stopped.
+const HeaderVia = "X-Volcano-Via"
+
 // Headers for scheduled jobs.
 const (
 	HeaderJob         = "X-Volcano-Job"

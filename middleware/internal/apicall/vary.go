@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gofiber/fiber/v2"
+	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
@@ -45,7 +46,7 @@ func allowsSharing(value []byte) bool {
 func AddVary(to *fasthttp.ResponseHeader, name string) {
 	lists := to.PeekAll(fiber.HeaderVary)
 	if len(lists) == 0 {
-		to.Set(fiber.HeaderVary, name)
+		to.SetCanonical(utils.UnsafeBytes(fiber.HeaderVary), utils.UnsafeBytes(name)) // copies both arguments
 		return
 	}
 

@@ -32,7 +32,7 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *request.Record, entry *shares.E
 		return nil, err
 	}
 
-	if err := cmp.Or(checkTarget(&c.Request.Header), p.checkPasses(&c.Request.Header)); err != nil {
+	if err := cmp.Or(checkTarget(&c.Request.Header), p.checkPasses(r, &c.Request.Header)); err != nil {
 		return nil, err
 	}
 

@@ -69,13 +69,24 @@ func authenticatesConnection(value []byte) bool {
 
 // cutLine returns the first line without its line ending, and the rest. complete is false if there's no line ending.
 func cutLine(lines []byte) (line, rest []byte, complete bool) {
-	line, rest, complete = bytes.Cut(lines, []byte("\n"))
-	return bytes.TrimSuffix(line, []byte("\r")), rest, complete
+	line, rest, complete = cutByte(lines, '\n')
+	if last := len(line) - 1; last >= 0 && line[last] == '\r' {
+		line = line[:last]
+	}
+	return line, rest, complete
+}
+
+// cutByte is a faster bytes.Cut for one byte. It runs twice for each header of a request and its response.
+func cutByte(b []byte, separator byte) (before, after []byte, found bool) {
+	if i := bytes.IndexByte(b, separator); i >= 0 {
+		return b[:i], b[i+1:], true
+	}
+	return b, nil, false
 }
 
 // parseHeader splits a header line into its name and its trimmed value. Both are nil if the line has no colon.
 func parseHeader(line []byte) (name, value []byte) {
-	name, value, found := bytes.Cut(line, []byte(":"))
+	name, value, found := cutByte(line, ':')
 	if !found {
 		return nil, nil
 	}

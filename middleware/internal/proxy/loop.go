@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/policy/routing"
+	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
@@ -31,8 +32,8 @@ import (
 //
 // The marks aren't sent in CDN-Loop (RFC 8586), because some APIs expect that header to be exactly "cloudflare".
 const (
-	headerVia  = "X-Volcano-Via"  // request header with one MARK-NONCE value per pass
-	headerLoop = "X-Volcano-Loop" // response header that identifies errLoop
+	headerVia  = protocol.HeaderVia // request header with one MARK-NONCE value per pass
+	headerLoop = "X-Volcano-Loop"   // response header that identifies errLoop
 )
 
 var (
@@ -66,7 +67,11 @@ func (x *exchange) appendVia(b []byte) []byte {
 
 // checkPasses refuses a request that keeps returning. It counts substrings because a proxy may have joined the
 // header's values into one line.
-func (p *Proxy) checkPasses(header *fasthttp.RequestHeader) error {
+func (p *Proxy) checkPasses(r *request.Record, header *fasthttp.RequestHeader) error {
+	if !r.Has.Via {
+		return nil
+	}
+
 	passes := 0
 	for _, marks := range header.PeekAll(headerVia) {
 		passes += bytes.Count(marks, p.mark)

@@ -49,8 +49,9 @@ func (x *exchange) appendStamp(b, target []byte) []byte {
 
 	r.Stamp.Audits = x.proxy.Audit.Level()
 	r.Stamp.WantsReceipt = !app.hasSentReceipt.Load()
+	now := x.started.Add(x.times.body + x.times.queue) // close enough, and cheaper than reading the clock
 	b = append(b, protocol.HeaderCounted+": "...)
-	b = signer.Append(b, stamp.Request{ID: r.RequestID, Method: r.Method, Target: target}, &r.Stamp, time.Now())
+	b = signer.Append(b, stamp.Request{ID: r.RequestID, Method: r.Method, Target: target}, &r.Stamp, now)
 	return append(b, "\r\n"...)
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"net/netip"
 	"slices"
 
 	"github.com/google/uuid"
@@ -132,7 +133,8 @@ func (a *Audit) event(c *fasthttp.RequestCtx, r *Record) audit.Event {
 func (a *Audit) Client(c *fasthttp.RequestCtx) string {
 	r := RecordOf(c)
 	if r.Client == "" {
-		hops := clientconn.Hops(nil, c, a.Trusted)
+		var buffer [4]netip.Addr
+		hops := clientconn.Hops(buffer[:], c, a.Trusted)
 		r.Client = hops[0].String()
 		if a.Trusted.Contains(hops[len(hops)-1]) {
 			r.ExternalIDs.IsFromProxy = true

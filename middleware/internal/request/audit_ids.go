@@ -39,6 +39,10 @@ type externalIDs struct {
 
 // readIDs fills in r.ids from the request headers.
 func (r *Record) readIDs(h *fasthttp.RequestHeader) {
+	if r.Has.noAuditedIDs && r.Span == nil {
+		return
+	}
+
 	if sent := h.PeekAll(requestid.Header); len(sent) > 0 {
 		r.ExternalIDs.request = string(sent[0])
 		if len(sent) > 1 {

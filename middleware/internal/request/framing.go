@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/audit/requestid"
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
@@ -32,7 +33,11 @@ var errManyLines = &Problem{
 
 // Headers records which headers of interest to the gateway are present in a request. Most requests have few of them, so
 // this avoids needless lookups.
-type Headers struct{ RequestID, Authorization, Connection, Upgrade, Fence, Stamp bool }
+type Headers struct {
+	RequestID, Authorization, Connection, Upgrade, Fence, Stamp, Via bool
+
+	noAuditedIDs bool // true if the request is known to have none of the headers that readIDs looks for
+}
 
 // IsHeader reports whether name equals header, ignoring case.
 func IsHeader(name []byte, header string) bool {
@@ -74,6 +79,7 @@ func Inspect(h *fasthttp.RequestHeader) (Headers, error) {
 // If InspectLines returns early, it sets has.RequestID to true, since that header may be among the unread lines.
 func InspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 	var hasLength, hasEncoding bool
+	has.noAuditedIDs = true
 	lines := 0
 	for line := range bytes.Lines(h.RawHeaders()) {
 		if lines++; lines > maxHeaderLines && len(line) > len("\r\n") { // the empty last line isn't a header
@@ -103,6 +109,10 @@ func InspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 			has.Fence = true
 		case IsHeader(name, protocol.HeaderCounted):
 			has.Stamp = true
+		case IsHeader(name, protocol.HeaderVia):
+			has.Via = true
+		case IsHeader(name, requestid.Header), IsHeader(name, "traceparent"), IsHeader(name, protocol.HeaderLockToken):
+			has.noAuditedIDs = false
 		}
 	}
 
