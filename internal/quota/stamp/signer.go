@@ -9,6 +9,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -29,12 +30,14 @@ const (
 	maxWords = 50_000
 )
 
-// The reasons why Accept rejects a stamp.
+// ErrSignature is returned for a stamp that is forged, or that was issued for another store, project or request.
+var ErrSignature = errors.New("it wasn't signed for this store, project, request id and method")
+
+// The other reasons why Accept rejects a stamp.
 var (
 	errNoKey     = errors.New("the app hasn't reached its store since startup")
 	errMalformed = errors.New("the header is malformed")
-	errSeal      = errors.New("it wasn't signed for this store, project, request id and method")
-	errUnsealed  = errors.New("it's from a 0.29.0 gateway, and wasn't signed for this store, project, request id, method and URL")
+	errUnsealed  = fmt.Errorf("%w, or it's from a 0.29.0 gateway and its URL has changed", ErrSignature)
 	errAge       = errors.New("its time differs from the app's clock by more than an hour")
 	errUsed      = errors.New("it has been used before")
 )
@@ -142,7 +145,7 @@ func (m *mac) verify(header []byte, r Request, stamp *Stamp) (counts []byte, err
 		m.seal = appendUnpadded(m.seal[:0], signed[len(fields):])
 		stamp.Cost = int64(binary.BigEndian.Uint32(m.seal))
 		if !hmac.Equal(m.seal[costSize:], m.sealOf(stamp.origin, fields, &stamp.Tally, r)) {
-			return nil, errSeal
+			return nil, ErrSignature
 		}
 	}
 

@@ -56,10 +56,10 @@ func TestAccept_ReturnsTheStampOnlyForItsRequest(t *testing.T) {
 		{name: "clock is behind", change: func(a *arrival) { a.at = a.at.Add(-time.Minute) }},
 		{name: "another query", change: func(a *arrival) { a.Target = []byte("/orders?page=3") }, changesURL: true},
 		{name: "too old", change: func(a *arrival) { a.at = a.at.Add(maxAge + time.Second) }, wantErr: errAge},
-		{name: "another store", change: func(a *arrival) { a.key = "another key" }, wantErr: errSeal},
-		{name: "another project", change: func(a *arrival) { a.project = uuid.UUID{2} }, wantErr: errSeal},
-		{name: "another id", change: func(a *arrival) { a.ID = uuid.NewString() }, wantErr: errSeal},
-		{name: "another method", change: func(a *arrival) { a.Method = "PUT" }, wantErr: errSeal},
+		{name: "another store", change: func(a *arrival) { a.key = "another key" }, wantErr: ErrSignature},
+		{name: "another project", change: func(a *arrival) { a.project = uuid.UUID{2} }, wantErr: ErrSignature},
+		{name: "another id", change: func(a *arrival) { a.ID = uuid.NewString() }, wantErr: ErrSignature},
+		{name: "another method", change: func(a *arrival) { a.Method = "PUT" }, wantErr: ErrSignature},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			want := Stamp{Tally: testTally, Audits: AuditsAll, WantsReceipt: true}

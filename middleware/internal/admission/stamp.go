@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"errors"
 	"time"
 
 	"github.com/google/uuid"
@@ -50,8 +51,8 @@ func (a *Admission) acceptStamp(c *fasthttp.RequestCtx, r *request.Record, proje
 	sent := stamp.Request{ID: r.RequestID, Method: r.Method, Target: header.RequestURI()}
 	value := header.Peek(protocol.HeaderCounted)
 	err := a.Stamps.Accept(value, project, sent, &r.Stamp, r.Time)
-	if err == nil {
-		return nil
+	if !errors.Is(err, stamp.ErrSignature) {
+		return err
 	}
 
 	// The app may have refused the request before it knew the project, or only one of the two may need a credential.
