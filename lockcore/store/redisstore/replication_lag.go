@@ -18,18 +18,21 @@ package redisstore
 //     a request that gets 429 writes nothing.
 //  2. A partition can't pass for a lag. Replicas that are cut off count as responding for two seconds (RESPONDING in
 //     replicas.lua). A primary that was frozen reads their old reports as new, which adds the length of the freeze. So a
-//     probe that ends more than maxProbeDelay late restarts the streak, and lagAfter exceeds the sum. With a long timeout,
-//     a single wait can hide a longer freeze, so a lag also takes at least two probes: the second one sees the silence.
+//     probe's delay counts only up to maxProbeDelay, and lagAfter exceeds the sum. Later freezes add nothing, because no
+//     reports are left to read. With a long timeout, a single wait can hide a longer freeze, so a lag also takes at least
+//     two probes: the second one sees the silence.
 //  3. Nothing is excused that waiting would have confirmed. A probe waits at least as long as a lock operation does.
 //  4. The excuse ends as soon as a replica catches up. Probes follow each other without a pause, so one is always waiting.
 //     Replicas could otherwise catch up and be cut off between two probes, and would still seem to lag. If a probe hangs,
-//     the excuse expires when that probe is overdue.
+//     the excuse expires when that probe is overdue, and only a punctual probe renews it. The streak survives a delay of
+//     up to maxStall, because an overloaded primary both stalls and has lagging replicas. If every stall cost another six
+//     seconds, holders would lose their locks.
 //  5. A lag excuses only the primary that was probed, and only while its replicas respond. Each pipeline that skips its
 //     wait checks the replicas on its own connection, and fails if it finds silence or another replication ID. Such a
-//     check also restarts the streak.
+//     check also suspends the excuse.
 //
 // One risk remains, and the manual lists it: a failover during a lag loses the newest leases, and a primary that is cut
-// off during one keeps granting locks until its replicas count as silent.
+// off during one keeps granting locks until its replicas count as silent. A stall at that moment postpones this.
 //
 // The evidence is kept in memory, because it holds only for this gateway's timeout and only while it's fresh. Each gateway
 // therefore needs its own six seconds, also after a restart. A client whose retries each reach another idle gateway would
@@ -55,8 +58,11 @@ const (
 	// every time, and the remedy for that is a longer timeout.
 	minProbeWait = 500 * time.Millisecond
 
-	// maxProbeDelay is how much longer than its wait a probe may take.
+	// maxProbeDelay is how much longer than its wait a probe may take before it's overdue.
 	maxProbeDelay = time.Second
+
+	// maxStall is the longest delay of a probe that doesn't restart the streak. It's too short for a failover.
+	maxStall = 3 * time.Second
 )
 
 // lag is a finding that a primary's replicas are lagging. The zero value excuses nothing.
@@ -75,11 +81,11 @@ func (l lag) excuses(check *replicaCheck) bool {
 
 // missStreak tracks the consecutive lag probes that a primary's replicas have missed.
 type missStreak struct {
-	mu    sync.Mutex
-	id    string    // the replication ID from the latest check
-	began time.Time // the start of the streak
-	last  time.Time // the end of the latest miss, or the start of the streak before its first miss
-	lag   lag       // zero until the streak is long enough
+	mu     sync.Mutex
+	id     string        // the replication ID from the latest check
+	length time.Duration // the time that the misses took, without stalls
+	last   time.Time     // the end of the latest miss, or the start of the streak before its first miss
+	lag    lag           // zero until the streak is long enough
 }
 
 // restart discards the misses so far.
@@ -90,18 +96,22 @@ func (m *missStreak) restart() {
 }
 
 func (m *missStreak) restartLocked() {
-	m.began = time.Now()
-	m.last = m.began
+	m.length = 0
+	m.last = time.Now()
 	m.lag = lag{}
 }
 
-// noteCheck restarts the streak unless a check found responding replicas and the same primary as before.
+// noteCheck restarts the streak if a check found another primary. If it found no responding replicas, the current probe
+// decides whether the streak ends, because a client's check can run before a stalled primary has read their reports.
 func (m *missStreak) noteCheck(state replicaState, id string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if state != confirming || id != m.id {
+	if id != m.id {
 		m.restartLocked()
+	}
+	if state != confirming {
+		m.lag = lag{}
 	}
 	m.id = id
 }
@@ -111,16 +121,18 @@ func (m *missStreak) addMiss(waitLimit time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	maxGap := waitLimit + maxProbeDelay
-	if time.Since(m.last) > maxGap {
+	took := time.Since(m.last)
+	if took > waitLimit+maxStall {
 		m.restartLocked()
 		return
 	}
 
-	isFirst := m.last.Equal(m.began)
+	dueAfter := waitLimit + maxProbeDelay
+	isFirst := m.length == 0
+	m.length += min(took, dueAfter)
 	m.last = time.Now()
-	if !isFirst && m.last.Sub(m.began) >= lagAfter {
-		m.lag = lag{id: m.id, expires: m.last.Add(maxGap)}
+	if !isFirst && took <= dueAfter && m.length >= lagAfter {
+		m.lag = lag{id: m.id, expires: m.last.Add(dueAfter)}
 	}
 }
 
@@ -200,7 +212,7 @@ func (r *replication) probeWhileMissed(log *slog.Logger, waitLimit time.Duration
 
 // sendLagProbe sends a probe to the primary at addr. It returns nil if the probe couldn't write.
 func (s *redisStore) sendLagProbe(addr string, waitLimit time.Duration) *confirmation {
-	timeout := max(s.timeout, waitLimit+maxProbeDelay) // the store's timeout can be shorter than minProbeWait
+	timeout := max(s.timeout, waitLimit+maxStall)
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 
@@ -211,9 +223,13 @@ func (s *redisStore) sendLagProbe(addr string, waitLimit time.Duration) *confirm
 	write := check.withWrite(ctx)
 	wait := newWaitCommand(ctx, 1, waitLimit)
 
+	// After a stall, Redis ends overdue waits before it reads the reports that arrived meanwhile. A second wait lets it read
+	// them. Otherwise the probe would overlook a confirmation, and the check would take the stall for silence.
+	lastWait := newWaitCommand(ctx, 1, time.Millisecond)
+
 	// Send the bare commands, because sendConfirmed would take the wrapped ones for a redirected pipeline's and drop them.
 	pipe := check.server.WithTimeout(timeout).Pipeline()
-	for _, command := range []redis.Cmder{write.Cmd, wait.IntCmd, check.Cmd} {
+	for _, command := range []redis.Cmder{write.Cmd, wait.IntCmd, lastWait.IntCmd, check.Cmd} {
 		_ = pipe.Process(ctx, command) // only queues the command
 	}
 	_, _ = pipe.Exec(ctx) // each command has its own error
@@ -221,5 +237,5 @@ func (s *redisStore) sendLagProbe(addr string, waitLimit time.Duration) *confirm
 	if write.state() != confirming {
 		return nil
 	}
-	return &confirmation{wait: wait, replicas: check}
+	return &confirmation{wait: lastWait, replicas: check}
 }

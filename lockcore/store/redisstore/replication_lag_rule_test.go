@@ -35,6 +35,7 @@ func TestLag_Rule(t *testing.T) {
 		fails     bool          // it couldn't write
 		meanwhile *confirmation // a client's pipeline that ends during the probe
 	}
+	silence := replied(0, "silent a")
 	misses := func(count int) []probe { return make([]probe, count) }
 	then := func(before int, p probe, after int) []probe {
 		return slices.Concat(misses(before), []probe{p}, misses(after))
@@ -60,14 +61,18 @@ func TestLag_Rule(t *testing.T) {
 		{name: "another primary in between", probes: then(4, probe{check: "confirming b"}, 4)},
 		{name: "a slow probe", probes: then(2, probe{takes: 2 * time.Second}, 2), wantLag: true},
 		{name: "a frozen primary reads old reports", probes: then(1, probe{takes: 4 * time.Second}, 2)},
-		{name: "a gap during a lag", probes: then(8, probe{takes: 3 * time.Second}, 5)},
-		{name: "six seconds after a gap", probes: then(8, probe{takes: 3 * time.Second}, 6), wantLag: true},
+		{name: "a stall during a lag", probes: then(8, probe{takes: 4 * time.Second}, 0)},
+		{name: "a miss after a stall", probes: then(8, probe{takes: 4 * time.Second}, 1), wantLag: true},
+		{name: "a gap during a lag", probes: then(8, probe{takes: 5 * time.Second}, 5)},
+		{name: "six seconds after a gap", probes: then(8, probe{takes: 5 * time.Second}, 6), wantLag: true},
 		{name: "the next probe is waiting", probes: misses(6), hangs: time.Second, wantLag: true},
 		{name: "the next probe is overdue", probes: misses(6), hangs: 2 * time.Second},
 		{name: "one long wait can hide a freeze", waitLimit: 7 * time.Second, probes: misses(1)},
 		{name: "two long waits", waitLimit: 7 * time.Second, probes: misses(2), wantLag: true},
 		{name: "a client's wait succeeds", probes: then(4, probe{meanwhile: replied(2, "confirming a")}, 1), wantLag: true},
-		{name: "a client's check finds silence", probes: then(8, probe{meanwhile: replied(0, "silent a")}, 4)},
+		{name: "a client's check and the probe find silence", probes: then(8, probe{meanwhile: silence, check: "silent a"}, 0), wantStop: true},
+		{name: "only a client's check finds silence", probes: then(8, probe{meanwhile: silence}, 0), wantLag: true},
+		{name: "a client's check finds another primary", probes: then(8, probe{meanwhile: replied(0, "confirming b")}, 4)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -87,6 +92,9 @@ func TestLag_Rule(t *testing.T) {
 					left = left[1:]
 					if p.meanwhile != nil {
 						r.update(p.meanwhile)
+					}
+					if p.meanwhile == silence && r.isLagging() {
+						t.Error("after a client's check found silence: got a lag, want none until the probe ends")
 					}
 					time.Sleep(cmp.Or(p.takes, waitLimit))
 					if p.fails {

@@ -160,6 +160,31 @@ func TestLaggingReplicas_AreNoticedOnAFullServerWithAShortTimeout(t *testing.T) 
 	l.untilRenewed(t, time.Second)
 }
 
+// The stall outlasts both the probe's wait and the time for which a report counts as a response.
+func TestLaggingReplicas_ProbeMissesAcrossAStallOfThePrimary(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	l := startShard(t, timeout)
+	l.pauseReplicas(t)
+
+	result := make(chan *confirmation, 1)
+	go func() { result <- l.store.sendLagProbe("", 3*time.Second) }()
+	client := l.primary.Client(t)
+	testkit.Eventually(t, "the probe waits", func() bool { return waitingClient.MatchString(client.ClientList(t.Context()).Val()) })
+
+	l.primary.Signal(t, syscall.SIGSTOP)
+	time.Sleep(4 * time.Second)
+	l.primary.Signal(t, syscall.SIGCONT)
+
+	probe := testkit.Receive(t, result, "the probe's result")
+	if probe == nil {
+		t.Fatal("probe across a stall: got no result, want a miss")
+	}
+	if state := probe.replicas.state(); !probe.isMissed() || state != confirming {
+		t.Errorf("probe across a stall: got %v and the state %q, want a miss and %q", probe.wait, state, confirming)
+	}
+}
+
 func TestLaggingReplicas_SilenceStopsAnIdleGateway(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
@@ -188,6 +213,13 @@ func TestLaggingReplicas_IdleGatewayWaitsAgainAfterTheyCatchUp(t *testing.T) {
 	}
 	l.until(t, "the replicas have caught up", func(replica, offset string) bool { return strings.Contains(replica, "offset="+offset+",") })
 	l.freezeReplicas(t)
+
+	// The probe's reply may still be on its way. If no probe saw the replicas catch up, only their silence ends the probes.
+	known := l.store.replicationAt("")
+	testkit.Eventually(t, "the probes end", func() bool { return !known.isProbing.Load() })
+	if got := known.state(); got != confirming {
+		t.Fatalf("the last probe: got the state %q, want %q", got, confirming)
+	}
 	newWorker(uuid.New()).fails(t, l.store, lockcore.Acquire, errUnconfirmed)
 }
 
