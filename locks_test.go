@@ -1,12 +1,16 @@
 package gateway_test
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -128,7 +132,7 @@ func TestLocks_RefuseTheNilProjectAndOtherEndpoints(t *testing.T) {
 
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://in-process/registry/projects", nil)
 	must(t, err)
-	if _, err := s.Locks(s.Project).HTTPClient.Do(request); err == nil || !strings.Contains(err.Error(), "only the lock endpoints") {
+	if _, err := s.Locks(s.Project).HTTPClient.Do(request); err == nil || !strings.Contains(err.Error(), "only its own endpoints") {
 		t.Errorf("GET /registry/projects: got %v, want it refused", err)
 	}
 }
@@ -197,6 +201,63 @@ func TestLocks_WaitEndsWhileTheStoreIsFrozen(t *testing.T) {
 	result := inBackground(func() error { return s.Locks(s.Project).WithLock(t.Context(), "job", doNothing, locks.Wait(0)) })
 	if err := testkit.Receive(t, result, "WithLock with Wait(0) to return"); err == nil || !strings.Contains(err.Error(), "timed out") {
 		t.Errorf("WithLock with Wait(0): got %v, want a timeout", err)
+	}
+}
+
+// callerStore records whether each acquire and release reaches it on the goroutine of the client's caller.
+type callerStore struct {
+	store.Store
+	onCaller *sync.Map // maps each lockcore.Op to a bool
+}
+
+func (s callerStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+	if command.Key == "job" {
+		s.onCaller.Store(command.Op, bytes.Contains(debug.Stack(), []byte("testing.tRunner")))
+	}
+	return s.Store.Decide(ctx, charge, command)
+}
+
+// A goroutine per request would keep every time limit too, but it takes about 15% more CPU time.
+func TestLocks_UsesTheCallersGoroutineIfTheStoreTimesOutFirst(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		setting                  string
+		option                   locks.Option
+		cancels                  bool // whether the context is done before the release
+		wantAcquire, wantRelease bool
+	}{
+		"defaults":           {option: locks.TTL(30 * time.Second), wantAcquire: true, wantRelease: true},
+		"short TTL":          {option: locks.TTL(9 * time.Second), wantAcquire: true},
+		"canceled context":   {option: locks.Wait(time.Minute), cancels: true, wantAcquire: true},
+		"long store timeout": {option: locks.Wait(0), setting: "GATEWAY_STORE_TIMEOUT=8s", wantRelease: true},
+		"strict audit log":   {option: locks.Wait(time.Minute), setting: "GATEWAY_AUDIT_STRICT=true"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var onCaller sync.Map
+			s := newSiteWith(t, "unlisted_projects: allow", gateway.Config{
+				Env: []string{cmp.Or(c.setting, "GATEWAY_STORE_TIMEOUT=2s")},
+				Store: func(options store.Options) (store.Store, error) {
+					opened, err := boltstore.At(filepath.Join(t.TempDir(), "locks.db"))(options)
+					return callerStore{opened, &onCaller}, err
+				},
+			})
+
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			lease, err := s.Locks(s.Project).Acquire(ctx, "job", c.option)
+			must(t, err)
+			if c.cancels {
+				cancel()
+			}
+			must(t, lease.Release(ctx))
+
+			for op, want := range map[lockcore.Op]bool{lockcore.Acquire: c.wantAcquire, lockcore.Release: c.wantRelease} {
+				if got, _ := onCaller.Load(op); got != want {
+					t.Errorf("%v on the caller's goroutine: got %v, want %t", op, got, want)
+				}
+			}
+		})
 	}
 }
 

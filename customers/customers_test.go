@@ -437,3 +437,25 @@ func TestChanges_IncludeThoseMadeAfterAnEarlierRead(t *testing.T) {
 	must(t, errorOf(c.Remove(t.Context(), id)))
 	wantNumbers(1, 2, 5, 6)
 }
+
+// cancelingLog is an audit log that cancels a call while the gateway is serving it, and then holds the call up.
+type cancelingLog struct{ cancel context.CancelFunc }
+
+func (l cancelingLog) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), http.MethodPut) {
+		l.cancel()
+		time.Sleep(200 * time.Millisecond)
+	}
+	return len(line), nil
+}
+
+func TestAdd_InMemoryReportsItsOutcomeAfterACancellation(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s := newShop(t, shopPolicy, gateway.Config{AuditLog: cancelingLog{cancel}, Env: []string{"GATEWAY_AUDIT_STRICT=true"}})
+
+	if _, err := s.Customers().Add(ctx, uuid.New(), customers.Plan("free")); err != nil || ctx.Err() == nil {
+		t.Errorf("Add: got error %v and context error %v, want success despite a canceled context", err, ctx.Err())
+	}
+}

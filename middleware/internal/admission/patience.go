@@ -22,7 +22,7 @@ import (
 // Maximum time a request may wait for the store, measured from its arrival.
 const (
 	RenewPatience   = 10 * time.Second // also capped at a third of the renewal's TTL
-	releasePatience = 5 * time.Second
+	ReleasePatience = 5 * time.Second
 )
 
 const (
@@ -138,7 +138,7 @@ func repeatable(op lockcore.Op, err error) bool {
 // Prefer header. That lets it retry sooner, possibly on another gateway that can reach the store.
 func patience(c *fasthttp.RequestCtx, command lockcore.Command) time.Duration {
 	if command.Op != lockcore.Renew {
-		return releasePatience
+		return ReleasePatience
 	}
 
 	longest := min(command.TTL/3, RenewPatience)

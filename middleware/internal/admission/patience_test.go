@@ -172,7 +172,7 @@ func TestPatience_PreferHeaderCanOnlyShortenARenewalsWait(t *testing.T) {
 		{renew, "wait=0.5", 5 * time.Second},
 		{renew, "wait", 5 * time.Second},
 		{renew, "respond-async", 5 * time.Second},
-		{lockcore.Command{Op: lockcore.Release}, "wait=0", releasePatience},
+		{lockcore.Command{Op: lockcore.Release}, "wait=0", ReleasePatience},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			available := func(context.Context, uuid.UUID) error { return nil }
