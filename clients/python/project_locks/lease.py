@@ -145,7 +145,7 @@ class Lease:
 
     def send_overlapping(self, build: Callable[[], Request], may_continue: Callable[[], bool]) -> Response:
         response = self.overlap.send(build, may_continue)
-        if self.overlap.verdict:
+        if response.ok or self.overlap.verdict:
             self.overlap = Overlap(self.gateways)
         return response
 

@@ -17,7 +17,7 @@ from .clock import now
 from .endpoint import Request
 from .gateways import CHANGE_AFTER, Gateways
 from .response import Response
-from .threads import run_in_background
+from .threads import start_thread
 
 
 class Overlap:
@@ -39,23 +39,31 @@ class Overlap:
         for index in self.order:
             if self.has_verdict() or (self.failures and not may_continue()):
                 break
-            if index not in self.open:
-                self.try_gateway(index, build())
+            if index in self.open:
+                continue
+            if not self.start_request(index, build()):  # without threads, try one gateway at a time
+                return self.gateways.send(build, may_continue)
+            self.wait_for(index)
 
         return self.verdict or self.gateways.summary(self.failures)
 
-    def try_gateway(self, index: int, request: Request) -> None:
-        until = now() + CHANGE_AFTER
-        self.open.add(index)
-        limited = replace(request, connect_timeout=request.timeout)  # or a stalled DNS lookup could keep it open forever
-        run_in_background(functools.partial(self.exchange, index, limited))
+    def start_request(self, index: int, request: Request) -> bool:
+        """Sends a request from a new thread, and reports whether the thread could be started."""
+        limited = replace(request, connect_timeout=request.timeout)  # a stalled DNS lookup must not keep it open forever
+        has_started = start_thread(functools.partial(self.exchange, index, limited))
+        if has_started:
+            self.open.add(index)
+        return has_started
 
+    def wait_for(self, index: int) -> None:
+        """Waits until there is a verdict, or until the gateway has failed or been silent for too long."""
+        until = now() + CHANGE_AFTER
         while True:
-            self.has_arrived = threading.Event()  # before looking, so that no response is missed
+            self.has_arrived = threading.Event()  # replace it before checking, so that no response is missed
             if self.has_verdict() or index not in self.open:
                 return
             if now() >= until:
-                self.note_failure(index, Response(0, f"no response after {CHANGE_AFTER} s", method=request.method))
+                self.note_failure(index, Response(0, f"no response after {CHANGE_AFTER} s", method="PATCH"))
                 return
             self.has_arrived.wait(until - now())
 

@@ -9,11 +9,17 @@ from collections.abc import Callable
 
 def run_in_background(target: Callable[[], object]) -> None:
     """Runs target in a new thread, or in this one if the program is exiting or has too many threads."""
-    if sys.is_finalizing():  # before Python 3.12, start would hang
+    if not start_thread(target):
         target()
-        return
+
+
+def start_thread(target: Callable[[], object]) -> bool:
+    """Runs target in a new thread, and reports whether the thread could be started."""
+    if sys.is_finalizing():  # before Python 3.12, start would hang
+        return False
 
     try:
         threading.Thread(target=target, daemon=True).start()
     except RuntimeError:
-        target()
+        return False
+    return True

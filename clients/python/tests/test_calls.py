@@ -23,7 +23,7 @@ from unittest import mock
 import project_locks as locks
 from project_locks import block, dialer
 from project_locks.acquisition import Acquisition
-from project_locks.clock import wall_offset
+from project_locks.clock import now, wall_offset
 from project_locks.endpoint import Endpoint, Request
 from project_locks.gateways import Gateways, current_of, log
 from project_locks.job import Turn
@@ -361,6 +361,19 @@ class SeveralGateways(WithServer):
             response = Gateways("import").send(lambda: Request("POST", {}, 3600, "{}", wait=3000))
         self.assertTrue(response.ok, response)
         self.assertIn("failing.test: the DNS lookup timed out", logs.output[0])
+
+    def test_renewal_leaves_a_frozen_gateway_if_no_thread_can_start(self) -> None:
+        frozen = self.refusing()
+        frozen.listen()
+        self.resolve_first_with(lambda: [(socket.AF_INET, frozen.getsockname())])
+        self.patch(mock.patch("project_locks.gateways.CHANGE_AFTER", 0.05))
+        self.patch(mock.patch("threading.Thread.start", side_effect=RuntimeError("can't start new thread")))
+        lease = locks.Lease("import", 30)
+        lease.ends_at = now() + 5  # less than a renewal's usual timeout
+
+        with self.assertLogs("locks"):
+            lease.renew(lease.send_overlapping)
+        self.assertGreater(lease.left(), 5)
 
     def test_blocked_log_does_not_delay_a_renewal(self) -> None:
         self.resolve_first_with(mock.Mock(side_effect=socket.gaierror(socket.EAI_AGAIN, "no address")))
