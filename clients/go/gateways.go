@@ -78,7 +78,7 @@ func (c *Client) sendToAny(ctx context.Context, r request, result any) error {
 		if _, ok := errors.AsType[keyError](err); ok {
 			return err
 		}
-		if isServed(err) && !isKeyRefused(err) { // only this gateway's secret or policy may be outdated
+		if isServed(err) && !isKeyRefused(err) { // another gateway may have a newer secret or policy
 			c.gateways.noteSpeed(index, time.Since(sent), attempt.wait)
 			c.switchGateway(ctx, order[0], index, failed)
 			return failed.withDoubt(err)

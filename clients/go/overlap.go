@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// noGatewayIndex makes overlap.await wait for no gateway in particular.
+// noGatewayIndex tells overlap.await not to wait for any particular gateway.
 const noGatewayIndex = -1
 
 var errSilent = fmt.Errorf("no response after %v", failoverTimeout)
@@ -23,7 +23,7 @@ type overlap struct {
 	order   []int
 
 	isOpen   []bool       // indexed like the URLs; true while a request to that gateway is in flight
-	outcomes chan outcome // has room for every open request
+	outcomes chan outcome // buffered, so that a request never blocks
 	failed   failures
 	verdict  *outcome // the success or lock_ownership_lost that ends the renewal; nil until there is one
 }
@@ -111,7 +111,7 @@ func (o *overlap) await(ctx context.Context, index int, d time.Duration) {
 	}
 }
 
-// noteFailure tells the lease right away, because it may end before every gateway has been tried.
+// noteFailure records a failure in the lease immediately, because the lease may end before every gateway has been tried.
 func (o *overlap) noteFailure(index int, err error) {
 	o.failed = o.failed.with(failure{index, hostOf(o.lease.client.gateways.urls[index]), err})
 	o.lease.setRenewalError(o.failed.summary())

@@ -82,7 +82,7 @@ func (e unservedError) Unwrap() error {
 	return cmp.Or(e.refusal, e.other)
 }
 
-// besideRefusal returns another gateway's failure if err is a refusal by only some of the gateways, or else nil.
+// besideRefusal returns another gateway's failure if only some of the gateways refused the request, and nil otherwise.
 func besideRefusal(err error) error {
 	if e, ok := errors.AsType[unservedError](err); ok && e.refusal != nil {
 		return e.other

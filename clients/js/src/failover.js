@@ -21,7 +21,7 @@ export const changeAfter = 3000
 // changeReleaseAfter is shorter, so that the next gateway is tried within releaseLinger of a cancellation.
 const changeReleaseAfter = 2000
 
-/** Sends each request to the first of several gateways that serves it, starting with the one that served the last. */
+/** Sends each request to the first of several gateways that serves it, starting with the current one. */
 export class Failover {
   #endpoints
   #current
@@ -71,7 +71,7 @@ export class Failover {
       } catch (error) {
         if (signal?.aborted) throw error
         const failure = /** @type {Failure} */ (error)
-        if (isAnswer(failure) && !isKeyRefused(failure)) { // only this gateway's secret or policy may be outdated
+        if (isAnswer(failure) && !isKeyRefused(failure)) { // another gateway may have a newer secret or policy
           noteAnswer()
           throw failures.withDoubt(failure)
         }

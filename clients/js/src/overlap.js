@@ -31,7 +31,7 @@ export class Overlap {
   /**
    * @param {Failover} failover
    * @param {(endpoint: Endpoint, signal: AbortSignal) => Promise<unknown>} renew sends the renewal to one gateway
-   * @param {(summary: Failure) => void} onFailure called right away, because the lease may end before every gateway is tried
+   * @param {(summary: Failure) => void} onFailure called immediately, because the lease may end before every gateway is tried
    */
   constructor(failover, renew, onFailure) {
     this.#failover = failover

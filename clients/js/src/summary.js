@@ -9,7 +9,7 @@ import { hadNoEffect, isPermanent, isUnknownHost, markInDoubt, noteBesideRefusal
 /** The latest failure of each gateway that a request has tried. */
 export class Failures {
   #endpoints
-  /** @type {Map<Endpoint, { error: Failure, message: string }>} has the original messages, which summary() replaces */
+  /** @type {Map<Endpoint, { error: Failure, message: string }>} keeps the original messages, because summary() overwrites them */
   #latest = new Map()
 
   /** @param {Endpoint[]} endpoints in the order of the URLs */

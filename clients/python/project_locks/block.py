@@ -76,7 +76,7 @@ class Hold:
     def __del__(self) -> None:
         if self.lease and not sys.is_finalizing() and not self.lease.is_inherited() and self.lease.left() > 0:
             log.warning("%s: the block was discarded without being exited, so this process holds the lock until it ends. "
-                        "Use a with statement, or keep what hold returns and exit it later", self.key)
+                        "Use a with statement, or keep the result of hold() and exit it later", self.key)
 
     def __call__(self, work: Function) -> Function:
         if inspect.iscoroutinefunction(work) or inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):

@@ -108,7 +108,7 @@ class Response:
     def is_answer(self) -> bool:
         """Reports whether the other gateways would respond the same way.
 
-        That isn't true of a refused key, because only this gateway's secret or policy may be outdated.
+        That isn't true of a refused key, because another gateway may have a newer secret or policy.
         """
         return self.from_gateway and self.status < 500 and not self.is_key_refused()
 

@@ -91,7 +91,7 @@ class Credential:
 
 
 def read_key() -> str:
-    """Returns the key from the environment. Raises ValueError, without quoting a value, if there is none."""
+    """Returns the key from the environment. If there is none, it raises a ValueError that quotes no values."""
     if key := clean(os.environ.get("LOCKS_KEY", "")):
         return parse_key(key, "LOCKS_KEY")
     if path := clean(os.environ.get("LOCKS_KEY_FILE", "")):
@@ -106,7 +106,7 @@ def read_key_file(path: str) -> str:
     except OSError as error:  # its own message quotes the path, which may be a misplaced key
         raise ValueError(f"LOCKS_KEY_FILE can't be read: {error.strerror}") from None
     if len(data) > MAX_KEY_FILE:
-        raise ValueError("LOCKS_KEY_FILE is larger than 64 KiB")
+        raise ValueError("LOCKS_KEY_FILE is larger than 64 KiB: it has to contain only the key")
 
     # Windows PowerShell writes UTF-16. Keys are ASCII, so it's enough to drop the byte order mark and the zero bytes.
     return re.sub(b"\xff\xfe|\xfe\xff|\0", b"", data).decode(errors="replace")
