@@ -15,6 +15,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/audit/streamend"
 	"github.com/project-locks/gateway/internal/policy/costrule"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/testkit"
@@ -96,6 +97,10 @@ func (c *call) begin(parts ...string) {
 		c.customer.want(chunk(part))
 	}
 }
+
+// awaitStream waits until a response whose head the customer has received counts as a stream. Without the wait, its
+// events would depend on how quickly the machine delivers the body.
+func (c *call) awaitStream() { time.Sleep(streamend.MinTime) }
 
 // sendHeadAfterDisconnect is like begin for a customer who has disconnected. It waits for the request's forward event,
 // so that the body arrives after that event.
@@ -520,7 +525,8 @@ func TestCostField_AppliesToNestedRoutesAndSuffixes(t *testing.T) {
 
 		c := g.callWith("POST " + path + " HTTP/1.1")
 		c.begin()
+		c.awaitStream()
 		c.api.write(chunk(usageOf(7)) + lastChunk)
-		c.wantEvents(path, "forward 200: 0", "stream 200: 7")
+		c.wantEvents(path, "forward 200: 0", "stream 200 by api: 7")
 	}
 }

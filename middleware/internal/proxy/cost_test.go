@@ -18,9 +18,10 @@ func TestCostHeader_InATrailerIsReported(t *testing.T) {
 		call := g.call()
 		call.api.write("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n" + c.headers + "\r\n")
 		readHead(call.customer.r)
+		call.awaitStream()
 		call.api.write(chunk("a") + "0\r\nX-Cost: 7\r\n\r\n")
 
-		call.wantEvents(name, c.want)
+		call.wantEvents(name, c.want, "stream 200 by api: 0")
 		testkit.Eventually(t, name+": the service log warns of the trailer", func() bool { return g.log.Count("in a trailer") > 0 })
 	}
 }
