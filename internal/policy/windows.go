@@ -17,9 +17,6 @@ import (
 const (
 	maxOwnWindows    = 8  // per project, plan, route, group or default section
 	maxSharedWindows = 12 // total across the default section, a plan, a route and its groups
-
-	// MaxWindows is the maximum number of windows that can apply to one request.
-	MaxWindows = maxSharedWindows + maxOwnWindows
 )
 
 // Window is a limit such as requests_per_hour, caller_credits_per_15m or concurrent_requests. The term excludes limits
@@ -166,8 +163,7 @@ func (p *Project) HasWindows(route *Route) bool {
 }
 
 // AppendWindows appends the windows that apply to the project's requests on route, which may be nil. Project windows
-// come first, then route windows, then group windows. It doesn't allocate if list has capacity for [MaxWindows] more
-// elements.
+// come first, then route windows, then group windows. It doesn't allocate if list has enough capacity.
 func (p *Project) AppendWindows(list []Window, route *Route) []Window {
 	var own [maxOwnWindows]Window
 	start := len(list)

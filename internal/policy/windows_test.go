@@ -75,12 +75,15 @@ func TestWindows_DoNotAffectPerMinuteRouteLimitsOrQuotas(t *testing.T) {
 	}
 }
 
+// maxWindows is the maximum number of windows that can apply to one request.
+const maxWindows = maxSharedWindows + maxOwnWindows
+
 func TestWindows_AreFoundWithoutAllocating(t *testing.T) {
 	p := parse(t, inProject("{plan: pro, requests_per_2h: 9}")+windowsPolicy)
 	route := routeAt(p, "/search")
 
 	allocations := testing.AllocsPerRun(10, func() {
-		var buffer [MaxWindows]Window
+		var buffer [maxWindows]Window
 		project := p.Project(billing)
 		project.AppendWindows(buffer[:0], route)
 	})
@@ -165,8 +168,8 @@ func TestWindows_AreLimitedInNumber(t *testing.T) {
 
 	fullest := parse(t, spread(0, 2, 8, 2)+inProject("{plan: pro, "+someWindows("", 8)+"}")+allowUnlisted)
 	project := fullest.Project(billing)
-	if got := len(project.AppendWindows(nil, routeAt(fullest, "/a"))); got != MaxWindows {
-		t.Errorf("largest valid policy: got %d windows for one request, want %d", got, MaxWindows)
+	if got := len(project.AppendWindows(nil, routeAt(fullest, "/a"))); got != maxWindows {
+		t.Errorf("largest valid policy: got %d windows for one request, want %d", got, maxWindows)
 	}
 }
 

@@ -119,8 +119,7 @@ func checkExchanges(all []*exchange, now time.Time) {
 		}
 	}
 
-	// Check all connections in one batch, then look closer at the few that may have closed. Making a system call per
-	// client used to account for a third of an idle stream's CPU time.
+	// Check all connections in one batch to save system calls, then look closer at the few that may have closed.
 	for i, mayHaveClosed := range socket.PeersMayHaveClosed(conns) {
 		switch x := due[i]; {
 		case !mayHaveClosed:
