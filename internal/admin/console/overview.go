@@ -26,6 +26,8 @@ type overviewData struct {
 	// recent failures instead of the usage counters, which omit requests that didn't reach the API.
 	IsAPIFailing bool
 
+	MayBeFailing bool // true if a few requests failed with no success since, and nothing else on the page says so
+
 	Above, Below []health.Notice // the notices shown above and below the failure summary
 
 	Usage    *Usage
@@ -78,7 +80,9 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 // addNotices puts critical notices above the failure summary and the rest below it.
 func (data *overviewData) addNotices(notices []health.Notice) {
 	data.Notices = notices
-	data.IsAPIFailing = data.Failures.Sentence != "" || slices.ContainsFunc(notices, isAboutFailingAPI)
+	isReported := data.Failures.Sentence != "" || slices.ContainsFunc(notices, isAboutFailingAPI)
+	data.MayBeFailing = data.Failures.MayBeOngoing && !isReported
+	data.IsAPIFailing = isReported || data.MayBeFailing
 	if len(notices) > 0 && notices[0].Severity == health.Critical {
 		data.Critical = notices[0].Title
 	}

@@ -2,6 +2,8 @@ package auditlog
 
 import (
 	"context"
+	"net/http"
+	"slices"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
@@ -19,6 +21,7 @@ const (
 	failureScan  = 16_000
 	maxFailures  = 5000 // maximum number of events with a status in report.FailureStatuses
 	failureTime  = time.Second
+	maxSuccesses = 100 // maximum number of events read to find a success on one route
 )
 
 // RecentFailures summarizes the forwarded requests that failed recently. It ignores routes with "alarm: false".
@@ -50,7 +53,29 @@ func (s Search) RecentFailures(ctx context.Context) (summary report.FailureSumma
 		return summary, err
 	}
 	isIncomplete := coverage.Incomplete(q, audit.Page{}) != "" || !coverage.ExpiredFor(q).IsZero()
-	return failures.Summary(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsSingleGateway: !coverage.Shared}), nil
+	summary = failures.Summary(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsSingleGateway: !coverage.Shared})
+
+	if summary.Sentence == "" { // only a few requests failed, so this takes only a few searches
+		summary.MayBeOngoing = !s.haveRecovered(ctx, failures.LatestByRoute())
+	}
+	return summary, nil
+}
+
+// haveRecovered reports whether the history shows a success on each route since the time given for it.
+func (s Search) haveRecovered(ctx context.Context, failedAt map[string]time.Time) bool {
+	// The gateway can respond to a preflight without the API.
+	isFromAPI := func(e *audit.Entry) bool { return e.Method != http.MethodOptions && e.Code == "" }
+
+	for route, since := range failedAt {
+		page, err := s.Archive.Find(ctx, audit.Query{
+			Classes: []audit.Class{audit.Forwarded}, Operation: audit.Forward, Route: route, AnyStatus: []int{1, 2, 3},
+			Since: since, Limit: maxSuccesses, MaxScan: failureScan,
+		})
+		if err != nil || !slices.ContainsFunc(page.Entries, isFromAPI) {
+			return false
+		}
+	}
+	return true
 }
 
 // readFailures calls add with the most recent events that match q. If it hits a limit, it returns the position where it stopped.

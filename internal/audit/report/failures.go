@@ -24,6 +24,7 @@ type Failures struct {
 
 	total     int64
 	endpoints *endpoint.Finder[int64]
+	latest    map[string]time.Time // end of the last failure, by route
 
 	lacksRequests bool // true if more requests may have failed
 	lacksPaths    bool // true if some of the counted requests have no path
@@ -32,7 +33,7 @@ type Failures struct {
 // NewFailures returns a Failures that skips requests to ignoredRoutes.
 func NewFailures(ignoredRoutes map[string]bool) *Failures {
 	add := func(into, from *int64) { *into += *from }
-	return &Failures{ignoredRoutes: ignoredRoutes, endpoints: endpoint.NewFinder(DefaultMaxRows, add)}
+	return &Failures{ignoredRoutes: ignoredRoutes, endpoints: endpoint.NewFinder(DefaultMaxRows, add), latest: map[string]time.Time{}}
 }
 
 // Add counts an event if it describes failed requests.
@@ -42,7 +43,7 @@ func (f *Failures) Add(entry *audit.Entry) {
 	case isSummary(e):
 		f.addSummary(e)
 	case hasFailed(e):
-		f.total++
+		f.count(e, 1)
 		if row := f.endpoints.Row(endpoint.Request{Method: e.Method, Path: e.Path, Route: e.Route}, false); row != nil {
 			*row++
 		}
@@ -54,12 +55,22 @@ func (f *Failures) Add(entry *audit.Entry) {
 func (f *Failures) addSummary(e *audit.Event) {
 	switch {
 	case hasFailed(e) && len(f.ignoredRoutes) == 0:
-		f.total += e.Requests
+		f.count(e, e.Requests)
 		f.lacksPaths = true
 	case hasFailed(e), clientDisconnected(e):
 		f.lacksRequests = true
 	}
 }
+
+func (f *Failures) count(e *audit.Event, requests int64) {
+	f.total += requests
+	if end := e.End(); end.After(f.latest[e.Route]) {
+		f.latest[e.Route] = end
+	}
+}
+
+// LatestByRoute returns when each route's last failure ended. A flood summary counts for the route "".
+func (f *Failures) LatestByRoute() map[string]time.Time { return f.latest }
 
 // SearchedEvents describes the events that a Failures was given.
 type SearchedEvents struct {
@@ -73,6 +84,9 @@ type FailureSummary struct {
 	Sentence string // empty if only a few requests failed
 	Count    string // number of failed requests, like "148" or "at least 148"
 	Span     string // how far back the count goes, like "5 minutes"
+
+	// MayBeOngoing is true if a route has no recorded success since its last failure. It's set only if Sentence is empty.
+	MayBeOngoing bool
 }
 
 // Summary returns the [Failures.Sentence] together with its figures. f must not be used afterward.
