@@ -41,7 +41,8 @@ func killAWorker(t *testing.T, program string, current, previous *harness.Gatewa
 	c := current.Client(t, project)
 	old := previous.Client(t, project)
 	old.Do(harness.Acquire("job", owner, 60).With(fixture.JobHeader, fixture.WatchedJobStart)).Want(http.StatusCreated, "")
-	old.Release("job", owner).Want(http.StatusNoContent, "")
+	old.Do(harness.Release("job", owner).With(fixture.JobHeader, fixture.JobSuccess)).Want(http.StatusNoContent, "")
+	old.ForceRelease("job.done").Want(http.StatusNoContent, "") // makes the job due again
 	fixture.WantJob(t, current, project, "ok", "")
 
 	worker := fixture.StartExample(t, c, "", "export ONCE=3600 TAKES=600; exec "+program)
@@ -83,12 +84,10 @@ func endRunsOnPreviousRelease(t *testing.T, current, previous *harness.Gateway) 
 		previous.Client(t, project).Do(r).Want(http.StatusNoContent, "")
 	}
 
-	succeeded, failed, silent, skipped, dead := uuid.New(), uuid.New(), uuid.New(), uuid.New(), uuid.New()
+	succeeded, failed, skipped, dead := uuid.New(), uuid.New(), uuid.New(), uuid.New()
 	plain := harness.Release("job", owner)
 	end(succeeded, plain.With(fixture.JobHeader, "succeeded; period=5; started="+begin(succeeded)))
 	end(failed, plain.With(fixture.JobHeader, "failed; started="+begin(failed)).With("X-Volcano-Job-Reason", "exit code 3"))
-	begin(silent)
-	end(silent, plain)
 
 	// This standby finds a mark and never releases the lock. The mark expires before the standby's lease does.
 	end(skipped, plain.With(fixture.JobHeader, "succeeded; period=10; started="+begin(skipped)))
@@ -98,7 +97,7 @@ func endRunsOnPreviousRelease(t *testing.T, current, previous *harness.Gateway) 
 	begin(dead)
 	fixture.UntilJobFails(t, current.Client(t, dead), dead)
 	fixture.WantJob(t, current, failed, "failed", "exit code 3")
-	for _, project := range []uuid.UUID{succeeded, silent, skipped} {
+	for _, project := range []uuid.UUID{succeeded, skipped} {
 		fixture.WantJob(t, current, project, "ok", "")
 	}
 }

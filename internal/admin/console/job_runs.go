@@ -76,7 +76,7 @@ func (c *Console) readRuns(ctx context.Context, data *jobData) []Run {
 	}
 
 	leases := ev.Periods()
-	if isWatched { // a run that expired would be the job's last failure, so later leases are plain ones
+	if isWatched { // an abandoned run would be the job's last failure, so later leases are plain ones
 		leases = slices.DeleteFunc(leases, func(lease *ownership.Period) bool {
 			return job.LastFailure == nil || lease.Start.After(job.LastFailure.EndedAt)
 		})
@@ -159,13 +159,13 @@ func runOf(e *audit.Entry) Run {
 	}
 }
 
-// abandonedRuns returns the runs whose leases expired without a result, as happens when a worker is killed.
+// abandonedRuns returns the runs whose leases expired or were freed without a result, as happens when a worker is killed.
 //
 // The job's row knows about such a run even if the history can't prove it, but it keeps only the last failure.
 func abandonedRuns(job jobs.Row, leases []*ownership.Period, reported []Run) (runs []Run) {
 	for _, lease := range leases {
-		hasExpired := lease.Ending == ownership.Expired || lease.Ending == ownership.TakenOver
-		if hasExpired && lease.Acquire != nil && !wasReportedLate(lease, reported) {
+		wasAbandoned := slices.Contains([]ownership.Ending{ownership.Expired, ownership.TakenOver, ownership.Freed}, lease.Ending)
+		if wasAbandoned && lease.Acquire != nil && !wasReportedLate(lease, reported) {
 			run := jobs.Run{Worker: lease.Holder, StartedAt: lease.Start, EndedAt: lease.End, Reason: jobs.ReasonNoResult}
 			runs = append(runs, Run{Run: run, Failed: true, EndIsLowerBound: lease.EndIsLowerBound})
 		}
@@ -178,7 +178,7 @@ func abandonedRuns(job jobs.Row, leases []*ownership.Period, reported []Run) (ru
 	return runs
 }
 
-// wasReportedLate reports whether the owner of an expired lease still reported the run that it had started.
+// wasReportedLate reports whether the owner of an expired or freed lease still reported the run that it had started.
 func wasReportedLate(lease *ownership.Period, reported []Run) bool {
 	return slices.ContainsFunc(reported, func(run Run) bool {
 		overlaps := run.EndedAt.After(lease.Acquire.End()) && run.StartedAt.Before(lease.End)

@@ -33,6 +33,10 @@ func TestJob_ListsRunsWhoseWorkersDied(t *testing.T) {
 	f.logLease("acquire", "late", minutesAgo(30), 0)
 	f.log(audit.Event{Time: minutesAgo(29), Operation: "release", LockKey: "report", Status: 409, Owner: "late", JobResult: "failed", JobSeconds: 60, Reason: "<timeout>"})
 
+	freed := minutesAgo(25)
+	f.logLease("acquire", "freed", freed, 0)
+	f.log(audit.Event{Time: freed.Add(7 * time.Second), Operation: "force_release", LockKey: "report", Status: 204, Holder: "freed", FencingToken: freed.Unix()})
+
 	last := minutesAgo(20)
 	f.logLease("acquire", "killed-last", last, 0)
 	f.logLease("acquire", "plain-lease", minutesAgo(10), 0)
@@ -43,6 +47,7 @@ func TestJob_ListsRunsWhoseWorkersDied(t *testing.T) {
 
 	f.wantOrder(display.JobPath(f.project, "report"), "Latest runs",
 		"failed</span> no result was reported", ">45 s<", "killed-last",
+		"failed</span> no result was reported", ">7 s<", "freed",
 		"failed</span> <timeout>", ">1 min 0 s<", "late",
 		"failed</span> no result was reported", ">40 s<", "killed-first",
 		"!30 s<", "!standby", "!plain-lease")

@@ -6,22 +6,18 @@ const (
 	// checkAhead is how long before expiry an unfinished run's lease is checked.
 	checkAhead = 3 * time.Second
 
-	// resultWait is how long a job's lock and success mark must both stay free before its run is considered failed. The
-	// wait lets a worker retry its report after an outage. It also lets another gateway write a result that it has
-	// already received.
+	// resultWait is how long a job's lock and success mark must both stay free after the lease has expired, before the
+	// run is considered failed. The wait lets a worker retry its report after an outage.
 	resultWait = 10 * time.Second
 )
 
-// follower tracks a job's latest run to detect whether its worker dies.
+// follower tracks a job's latest run to detect whether it ends without a result.
 //
-// A missing result doesn't always mean a dead worker: the worker may have released the lock without reporting a result.
-// The job's row doesn't record such a release, and once the expiry time has passed, a released lock looks like an
-// expired one. The follower therefore reads the lease shortly before it's due to expire. If the lease is already gone,
-// it must have been released. This works regardless of which gateway handled the release. If the lease was
-// renewed, the new expiry is saved in the row for gateways that learn of the run later.
+// It reads the lease shortly before it's due to expire. If the lease was renewed, the new expiry is saved in the row for
+// gateways that learn of the run later. If the lease is gone and there is no success mark, the run has failed, no matter
+// who ended the lease or through which gateway. A result that arrives later replaces the failure.
 //
-// If the next run starts before the follower finishes waiting for a result, [record.withStart] or
-// [record.withResultOf] records the failure.
+// If the next run starts before the follower notices, [record.withStart] or [record.withResultOf] records the failure.
 type follower struct {
 	runStart
 	checkAt   time.Time // when to read the lease next, on the local clock; zero means immediately
@@ -50,7 +46,7 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 
 	holder := l.running()
 	hasItsLease := holder != nil && !holder.StartedAt.After(f.StartedAt)
-	wasReleased := !hasItsLease && l.at.Before(f.ExpiresAt)
+	endedEarly := !hasItsLease && l.at.Before(f.ExpiresAt)
 	marked, hasMark := l.success() // the run began without a success mark, so any mark is new
 
 	switch {
@@ -58,7 +54,15 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 		failure = f.asFailure()
 		f.runStart = f.ended()
 
-	case wasReleased || hasMark:
+	case hasMark:
+		f.runStart = f.ended()
+
+	case endedEarly:
+		endedBy := stored(l.at)
+		if holder != nil {
+			endedBy = holder.StartedAt
+		}
+		failure = f.endingBy(endedBy).asFailure()
 		f.runStart = f.ended()
 
 	case l.lock.Held():
@@ -83,10 +87,5 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 // outage may be keeping the worker from reporting one.
 func (f *follower) recordFailedRead(now time.Time) {
 	f.freeSince = time.Time{}
-
-	// Back off only after the lease expires. Until then, keep retrying on every tick, because only a read before the
-	// expiry can show that the lock was released.
-	if now.After(f.ExpiresAt) {
-		f.checkAt = now.Add(retryPause)
-	}
+	f.checkAt = now.Add(retryPause)
 }

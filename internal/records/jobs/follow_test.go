@@ -160,6 +160,62 @@ func TestWatcher_JobFailsIfItsWorkerDies(t *testing.T) {
 	})
 }
 
+func TestWatcher_JobFailsIfItsLockIsFreedWithoutAResult(t *testing.T) {
+	withWorker(t, "as soon as anyone looks", func(t *testing.T, w *worker) {
+		other := startWith(t, w.Storage, w.locks)
+		w.work(time.Minute)
+		w.locks.free("report")
+
+		want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(time.Now()), Reason: ReasonNoResult}
+		if got := other.list()[0]; got.State != Failed || got.LastFailure == nil || *got.LastFailure != want {
+			t.Errorf("the job is %s and its last failure is %+v, want failed and %+v", got.State, got.LastFailure, want)
+		}
+	})
+
+	withWorker(t, "while nobody looks", func(_ *testing.T, w *worker) {
+		w.work(time.Minute)
+		w.locks.free("report")
+		time.Sleep(untilFailed)
+		w.wantMetric(Failed, 1)
+	})
+
+	withWorker(t, "and a standby takes over", func(t *testing.T, w *worker) {
+		w.work(time.Minute)
+		want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(time.Now()), Reason: ReasonNoResult}
+		w.begin()
+		w.work(time.Minute)
+		w.succeedQuickly()
+
+		if got := w.list()[0]; got.State != OK || got.LastFailure == nil || *got.LastFailure != want {
+			t.Errorf("the job is %s and its last failure is %+v, want ok and %+v", got.State, got.LastFailure, want)
+		}
+	})
+
+	for reason, want := range map[string]State{"": OK, "exit code 3": Failed} {
+		withWorker(t, "until the result arrives: "+string(want), func(_ *testing.T, w *worker) {
+			w.work(time.Minute)
+			result := w.result(reason)
+			w.locks.free("report")
+			w.wantJob(Failed, ReasonNoResult)
+
+			w.Note(result)
+			w.wantJob(want, reason)
+		})
+	}
+}
+
+func TestWatcher_DeadWorkersJobIsNeverOK(t *testing.T) {
+	withWorker(t, "while the gateway waits for a result", func(t *testing.T, w *worker) {
+		for range untilFailed / tick {
+			time.Sleep(tick)
+			if w.list()[0].State == OK {
+				t.Fatalf("%v after the worker died, the job is ok, want running or failed", time.Since(w.started))
+			}
+		}
+		w.wantJob(Failed, ReasonNoResult)
+	})
+}
+
 // untilFree is the delay between a worker's last renewal and the lock becoming available to the next worker.
 const untilFree = workerTTL + lockcore.Grace
 
@@ -276,12 +332,6 @@ func TestWatcher_LiveWorkerIsNeverPresumedDead(t *testing.T) {
 			w.locks.free("report")
 			w.Note(w.result(""))
 		},
-		"an immediate release without a result": func(w *worker) { w.locks.free("report") },
-		"a later release without a result, then a new gateway": func(w *worker) {
-			w.work(90 * time.Second)
-			w.locks.free("report")
-			startWith(w.t, w.Storage, w.locks)
-		},
 		"a success in a row without a start": func(w *worker) {
 			w.work(time.Minute)
 			w.locks.setDown(true) // so that the job's row is the only evidence of the success
@@ -303,28 +353,27 @@ func TestWatcher_LiveWorkerIsNeverPresumedDead(t *testing.T) {
 			success := w.result("")
 			time.Sleep(untilFree)
 			w.acquire()
+			success.ReleasedStart = time.Now()
 			w.work(20 * time.Second)
 			w.wantJob(Running, "")
 			w.locks.free("report")
 			w.Note(success)
 		},
-		"a release without a result, and a new run immediately": func(w *worker) {
+		"a lease reacquired to report a success whose mark expires unseen": func(w *worker) {
 			w.work(time.Minute)
-			w.begin()
-			w.locks.free("report")
-		},
-		"a release without a result, and a new run later": func(w *worker) {
-			w.locks.free("report")
+			success := w.result("")
 			time.Sleep(untilFree)
-			w.begin()
+			w.acquire()
+			success.ReleasedStart = time.Now()
 			w.locks.free("report")
+			w.Note(success)
 		},
 		"a store that only the gateway can't read": func(w *worker) {
 			w.locks.setDown(true)
 			w.work(5 * time.Minute)
 			w.locks.setDown(false)
 			w.work(time.Minute)
-			w.locks.free("report")
+			w.succeedQuickly()
 		},
 		"a success that is reported after an outage": func(w *worker) {
 			success := w.result("")

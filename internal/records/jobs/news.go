@@ -26,6 +26,10 @@ type News struct {
 	Failed             bool
 	Reason             string // why it failed, in printable ASCII; may be empty
 
+	// ReleasedStart is when the lease that the report released was acquired, or zero if it released none. It's after
+	// EndedAt if the worker reacquired the lock to report its result.
+	ReleasedStart time.Time
+
 	// Period is how long a success remains valid. If it is computed from the stored mark, it is an overestimate,
 	// because it includes the time between the end of the run and its report.
 	Period time.Duration

@@ -43,6 +43,9 @@ func recordOf(news News) record {
 
 	run := &Run{Worker: news.Worker, StartedAt: stored(news.StartedAt), EndedAt: stored(news.EndedAt), Reason: news.Reason}
 	r.firstResult = run.StartedAt
+	if !news.ReleasedStart.IsZero() { // a lease that was acquired only for this report must not await its own result
+		r.Start = runStart{StartedAt: stored(news.ReleasedStart)}
+	}
 	if news.Failed {
 		r.LastFailure = run
 	} else {
@@ -142,6 +145,10 @@ type status struct {
 
 // row returns the job's Row at the given time. If the current run started before the deadline, the deadline is extended.
 func (s status) row(job id, now time.Time) Row {
+	if s.running == nil && s.Start.isOpen() { // the job isn't ok while its result is awaited
+		s.running = &Attempt{Worker: s.Start.Worker, StartedAt: s.Start.StartedAt}
+	}
+
 	row := Row{
 		Project: job.project, Name: job.name, Running: s.running, Suspended: s.suspended,
 		LastSuccess: s.LastSuccess, LastFailure: s.LastFailure, OverdueAt: s.deadline(),
@@ -156,7 +163,8 @@ func (s status) row(job id, now time.Time) Row {
 
 // dependsOnLock reports whether reading the job's lock and success mark could change the job's state or deadline.
 func (s status) dependsOnLock(now time.Time) bool {
-	mayBeFalseAlarm := s.row(id{}, now).State != OK && now.Before(s.latestDeadline())
+	state := s.row(id{}, now).State
+	mayBeFalseAlarm := (state == Overdue || state == Failed) && now.Before(s.latestDeadline())
 
 	// If the row lacks the period, it may be possible to get it from the success mark. The period affects the deadline
 	// only if it's a third of the overdue time; see the deadline method. A mark lasts for one period, so there is no

@@ -31,15 +31,22 @@ func (s runStart) with(other runStart) runStart {
 // hadExpiredAt reports whether the run is still open although its lease had expired at time t.
 func (s runStart) hadExpiredAt(t time.Time) bool { return s.isOpen() && !t.Before(s.ExpiresAt) }
 
-// wasTakenOverBy reports whether the run's lease expired without being released and another worker started the next
-// run. If both runs have the same lock token, there was no takeover: the same worker reacquired its expired lock to
-// report its result.
+// wasTakenOverBy reports whether the run is still open although another worker has started the next run. If both
+// runs have the same lock token, there was no takeover: the same worker reacquired its lock to report its result.
 func (s runStart) wasTakenOverBy(next runStart) bool {
 	isSameWorker := s.Owner != "" && s.Owner == next.Owner
-	return s.hadExpiredAt(next.StartedAt) && !isSameWorker
+	return s.isOpen() && next.StartedAt.After(s.StartedAt) && !isSameWorker
 }
 
-// asFailure converts s to a Run that failed when its lease expired.
+// endingBy returns s after learning that its lease was gone at time t, which may be before its expiry.
+func (s runStart) endingBy(t time.Time) runStart {
+	if t.Before(s.ExpiresAt) {
+		s.ExpiresAt = t
+	}
+	return s
+}
+
+// asFailure converts s to a Run that failed when its lease ended.
 func (s runStart) asFailure() *Run {
 	return &Run{Worker: s.Worker, StartedAt: s.StartedAt, EndedAt: s.ExpiresAt, Reason: ReasonNoResult}
 }
@@ -63,7 +70,7 @@ func laterFailure(a, b *Run) *Run {
 // withStart returns r with its Start field set to the later of two runs: r.Start and the given one.
 //
 // If the later run took over the lock and r has no result for the earlier run, the earlier run is recorded as failed. A
-// [follower] would miss that failure, because it only reports one after the lock has stayed free for a while.
+// [follower] would miss that failure, because it moves on to the later run.
 func (r record) withStart(other runStart) record {
 	earlier := r.Start
 	if other.StartedAt.Before(earlier.StartedAt) {
@@ -73,7 +80,7 @@ func (r record) withStart(other runStart) record {
 
 	r.Start = earlier
 	if r.reconciled().Start.wasTakenOverBy(latest) {
-		r.LastFailure = laterFailure(r.LastFailure, earlier.asFailure())
+		r.LastFailure = laterFailure(r.LastFailure, earlier.endingBy(latest.StartedAt).asFailure())
 	}
 
 	r.Start = latest

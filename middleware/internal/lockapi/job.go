@@ -67,7 +67,7 @@ func (l Locks) reportJob(c *fasthttp.RequestCtx, project uuid.UUID, command lock
 	r := request.RecordOf(c)
 
 	// A failed run doesn't write a mark, so its details come from the request headers.
-	news := jobs.News{Project: project, Name: command.Key, At: d.At, Overdue: r.Job.Overdue}
+	news := jobs.News{Project: project, Name: command.Key, At: d.At, Overdue: r.Job.Overdue, ReleasedStart: d.Ended.AcquiredAt}
 	switch {
 	case r.Job.Event == jobFailed:
 		setRun(&news, r.Job.Worker, r.Job.Started, d.At.Add(-r.Job.Ago))

@@ -256,12 +256,15 @@ func TestJob_EndedRunIsReportedOnce(t *testing.T) {
 
 		news := &lastNews{}
 		stored := lockcore.Result{Verdict: c.mark, Holder: command.Holder, AcquiredAt: now, ExpiresAt: now.Add(time.Hour)}
-		Locks{Jobs: news}.reportJob(req, uuid.New(), command, store.Decision{At: now, Mark: stored})
+		Locks{Jobs: news}.reportJob(req, uuid.New(), command, store.Decision{At: now, Mark: stored, Ended: lockcore.Result{AcquiredAt: now}})
 
 		isConfirmed := len(req.Response.Header.Peek(protocol.HeaderJobRecorded)) > 0
 		got := fmt.Sprintf("%s ran for %v; audited as %q; confirmed: %t", news.Worker, news.EndedAt.Sub(news.StartedAt), r.JobResult, isConfirmed)
 		if got != c.want {
 			t.Errorf("%s:\ngot  %s\nwant %s", name, got, c.want)
+		}
+		if !news.ReleasedStart.Equal(now) {
+			t.Errorf("%s: the watcher was told that the released lease began at %v, want %v", name, news.ReleasedStart, now)
 		}
 	}
 }
