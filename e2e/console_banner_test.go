@@ -52,3 +52,19 @@ func TestConsole_ShowsACriticalNoticeAsABannerAndInTheTitle(t *testing.T) {
 	g.Signal(syscall.SIGHUP)
 	testkit.Eventually(t, "the hidden tab has the default title again", hasDefaultTitle)
 }
+
+func TestConsole_IsNotGreenOnceItsGatewayIsGone(t *testing.T) {
+	t.Parallel()
+	g := harness.Start(t, nil)
+	b := openTab(t) // a failed refresh is logged to the browser's console
+	b.open(g.AdminURL, "All is well")
+
+	g.Signal(syscall.SIGKILL)
+	testkit.Eventually(t, "the page says that it's out of date", func() bool { return !evaluate[bool](b, "stale.hidden") })
+	if evaluate[bool](b, "document.body.innerText.includes('All is well')") {
+		t.Error("without a gateway, the page says that all is well")
+	}
+	if title := evaluate[string](b, "document.title"); title != "Out of date – Overview – Gateway" {
+		t.Errorf("without a gateway, the title is %q, want it to start with Out of date", title)
+	}
+}

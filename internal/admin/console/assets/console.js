@@ -47,7 +47,7 @@ function showPause() {
   const text = pauseText()
   if (pauseNotice.textContent !== text) pauseNotice.textContent = text // a screen reader announces every change
   pauseNotice.hidden = !text
-  document.title = (paused ? 'Paused – ' : '') + title
+  document.title = (paused ? 'Paused – ' : '') + (stale.hidden ? '' : 'Out of date – ') + title
 }
 
 /**
@@ -112,7 +112,6 @@ function update(page) {
     }
     stale.textContent = page.getElementById('stale').textContent
   }
-  showPause()
 }
 
 async function refresh() {
@@ -131,6 +130,7 @@ async function refresh() {
   } catch {
     stale.hidden = false
   }
+  showPause()
 }
 
 async function keepFresh() {
