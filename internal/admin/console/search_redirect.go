@@ -1,10 +1,11 @@
 package console
 
 import (
-	"cmp"
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/audit/requestid"
@@ -22,6 +23,26 @@ func (d *searchData) mayLackLocks() bool {
 	return d.Problem != nil || d.ListProblem != nil || d.Unread || d.More
 }
 
+// unsearched lists the sources that couldn't be read, or returns "" if there are none.
+func (d *searchData) unsearched() string {
+	var names []string
+	if d.Found.Keys.Problem != nil {
+		names = append(names, "keys")
+	}
+	if d.Found.Jobs.Problem != nil {
+		names = append(names, "jobs")
+	}
+	if d.Problem != nil {
+		names = append(names, "held locks")
+	} else if d.Unread || d.ListProblem != nil {
+		names = append(names, "some projects' locks")
+	}
+	if d.Found.Requests.Problem != nil {
+		names = append(names, "recorded requests")
+	}
+	return english.WordSeries(names, "or")
+}
+
 // onlyMatch returns the path to redirect to if the only search result is an exact match. It returns "" if there are
 // other results or part of the search failed, because a redirect would hide that from the user.
 func (d *searchData) onlyMatch() string {
@@ -33,8 +54,8 @@ func (d *searchData) onlyMatch() string {
 		locks = nil
 	}
 
-	hasFailed := d.mayLackLocks() || cmp.Or(f.Keys.Problem, f.Jobs.Problem, f.Requests.Problem) != nil
-	if d.Search == "" || hasFailed || matches != 1 {
+	isIncomplete := d.More || d.unsearched() != ""
+	if d.Search == "" || isIncomplete || matches != 1 {
 		return ""
 	}
 

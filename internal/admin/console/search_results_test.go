@@ -35,3 +35,25 @@ func TestSearch_FindsKeysAndJobs(t *testing.T) {
 	f.wantOrder("/?q="+randomID, "<h2>Keys", "key="+randomID)
 	f.wantOrder("/held", "!<h2>Keys", "!<h2>Jobs")
 }
+
+func TestSearch_FirstSaysWhatCouldNotBeSearched(t *testing.T) {
+	for name, c := range map[string]struct {
+		fail func(*fixture)
+		want string
+	}{
+		"the store":   {func(f *fixture) { f.store.err = http.ErrServerClosed }, "held locks"},
+		"the keys":    {func(f *fixture) { f.keysErr = http.ErrServerClosed }, "keys"},
+		"the history": {func(f *fixture) { _ = f.history.Close() }, "recorded requests"},
+		"two sources": {func(f *fixture) { f.store.err, f.keysErr = http.ErrServerClosed, http.ErrServerClosed }, "keys or held locks"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			f.jobs = jobRows{{Project: f.project, Name: "backup", State: jobs.OK}}
+			c.fail(f)
+
+			notice := "Couldn't search " + c.want + "</b>"
+			f.wantOrder("/?q=report", notice, "!No match found")
+			f.wantOrder("/?q=back", notice, "<h2>Jobs")
+		})
+	}
+}
