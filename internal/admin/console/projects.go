@@ -27,6 +27,7 @@ type projectsData struct {
 	Usage      *Usage
 	Rows       []ProjectRow
 	HasCredits bool   // true if the list has a column for credits
+	Forwards   bool   // false if the gateway serves only locks
 	Total      int64  // number of projects that match
 	First      bool   // true on the first page
 	Next       string // path of the next page; empty on the last
@@ -48,6 +49,7 @@ type ProjectRow struct {
 func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	data := projectsData{Periods: billingPeriods(1, time.Now()), Name: strings.TrimSpace(query.Get("name")), Sort: query.Get("sort"), Usage: c.usage()}
+	data.Forwards = c.forwards()
 	chosen := slices.IndexFunc(data.Periods, func(p Period) bool { return p.ID == cmp.Or(query.Get("period"), "month") })
 	if chosen < 0 || !slices.Contains([]string{"", "limited"}, data.Sort) {
 		c.notFound(w, r, "No such list", "The period must be today, yesterday, month or last-month. The only sort option is sort=limited.")
