@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -77,7 +78,7 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 	return data
 }
 
-// addNotices puts critical notices above the failure summary and the rest below it.
+// addNotices puts the urgent notices above the failure summary and the rest below it.
 func (data *overviewData) addNotices(notices []health.Notice) {
 	data.Notices = notices
 	isReported := data.Failures.Sentence != "" || slices.ContainsFunc(notices, isAboutFailingAPI)
@@ -87,13 +88,39 @@ func (data *overviewData) addNotices(notices []health.Notice) {
 		data.Critical = notices[0].Title
 	}
 
-	for _, notice := range notices {
-		if notice.Severity == health.Critical || data.Failures.Sentence == "" {
+	byRank := func(a, b health.Notice) int { return cmp.Compare(rankOf(a), rankOf(b)) }
+	for _, notice := range slices.SortedStableFunc(slices.Values(notices), byRank) {
+		if rankOf(notice) != notUrgent || data.Failures.Sentence == "" {
 			data.Above = append(data.Above, notice)
 		} else {
 			data.Below = append(data.Below, notice)
 		}
 	}
+}
+
+// noticeRank orders the overview's notices. A phone shows only the first three, so the API comes before jobs: there can
+// be many of those, and they often fail because the API does.
+type noticeRank int
+
+const (
+	criticalProblem noticeRank = iota
+	failingAPI
+	criticalJob
+	notUrgent
+)
+
+func rankOf(notice health.Notice) noticeRank {
+	isCritical := notice.Severity == health.Critical
+	isAboutJob := notice.Code == health.JobOverdue.Code || notice.Code == health.JobFailed.Code
+	switch {
+	case isCritical && isAboutJob:
+		return criticalJob
+	case isCritical:
+		return criticalProblem
+	case isAboutFailingAPI(notice):
+		return failingAPI
+	}
+	return notUrgent
 }
 
 // isAboutFailingAPI reports whether the notice, or a problem that it replaces, is about a failing route or instance.
