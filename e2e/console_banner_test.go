@@ -59,7 +59,7 @@ func TestConsole_IsNotGreenOnceItsGatewayIsGone(t *testing.T) {
 	b := openTab(t) // a failed refresh is logged to the browser's console
 	b.open(g.AdminURL, "All is well")
 
-	g.Signal(syscall.SIGKILL)
+	g.Kill()
 	testkit.Eventually(t, "the page says that it's out of date", func() bool { return !evaluate[bool](b, "stale.hidden") })
 	if evaluate[bool](b, "document.body.innerText.includes('All is well')") {
 		t.Error("without a gateway, the page says that all is well")
