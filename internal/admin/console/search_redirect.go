@@ -32,11 +32,13 @@ func (d *searchData) unsearched() string {
 	if d.Found.Jobs.Problem != nil {
 		names = append(names, "jobs")
 	}
+
 	if d.Problem != nil {
 		names = append(names, "held locks")
 	} else if d.Unread || d.ListProblem != nil {
 		names = append(names, "some projects' locks")
 	}
+
 	if d.Found.Requests.Problem != nil {
 		names = append(names, "recorded requests")
 	}
