@@ -15,6 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
+	"github.com/project-locks/gateway/lockcore/store/pgstore"
 	"github.com/project-locks/gateway/stores"
 )
 
@@ -44,8 +45,15 @@ func OpenExisting(settings configs.Settings) (store.Store, error) {
 
 // ReadNames returns the store's record of revoked keys and of the settings in use. It changes nothing in the store.
 func ReadNames(ctx context.Context, settings configs.Settings) ([]string, error) {
-	if file := settings.Store.Path; file != "" {
-		return boltstore.ReadInUse(file)
+	ctx, cancel := context.WithTimeout(ctx, settings.StoreTimeout)
+	defer cancel()
+
+	// Opening these stores would create or migrate them.
+	switch url := settings.Store; url.Scheme {
+	case configs.SchemeBolt:
+		return boltstore.ReadInUse(url.Path)
+	case configs.SchemePostgres:
+		return pgstore.ReadInUse(ctx, string(url.Bytes()), settings.StoreTimeout)
 	}
 
 	s, err := OpenWith(settings, slog.New(slog.DiscardHandler))
@@ -53,8 +61,5 @@ func ReadNames(ctx context.Context, settings configs.Settings) ([]string, error)
 		return nil, err
 	}
 	defer s.Close() //nolint:errcheck // only read
-
-	ctx, cancel := context.WithTimeout(ctx, settings.StoreTimeout)
-	defer cancel()
 	return backend.Of(s).InUse(ctx)
 }

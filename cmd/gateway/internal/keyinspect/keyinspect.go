@@ -171,3 +171,15 @@ func applyPolicy(policy *policy.Policy, principal auth.Principal) Result {
 	i.ManageLocks = i.Valid && !project.Blocked() && principal.CanManageLocks()
 	return i
 }
+
+// IsRevocable reports whether the credential is valid and has an id, which the store could list as revoked.
+func (r *Result) IsRevocable() bool { return r.Valid && r.KeyID != "" }
+
+// UnseenStoreWarning returns the warning for an error from [projectlookup.Projects.AddStoredRevocations].
+func UnseenStoreWarning(err error) string {
+	warning := err.Error() + ", so the result is wrong if another version of the policy file revoked this key"
+	if errors.Is(err, projectlookup.ErrNoStore) {
+		return warning + "; to check, set GATEWAY_STORE to the same value as on your gateway"
+	}
+	return warning + "; to check, send a request with the key"
+}

@@ -3,7 +3,6 @@ package keycmd
 import (
 	"context"
 	"encoding/json"
-	"errors"
 
 	"github.com/spf13/pflag"
 
@@ -45,9 +44,9 @@ func keyInspect(ctx context.Context, env cli.Env, f inspectFlags, _ []string) er
 	result.RegistryUnseen = projects.RegistryErr != nil
 	env.Warn(projects.UnreadableWarnings())
 	env.Warn(keyinspect.AdoptedKeyWarnings(projects, []byte(credential)))
-	if mayBeRevoked := result.Valid && result.KeyID != ""; mayBeRevoked && storeErr != nil {
+	if result.IsRevocable() && storeErr != nil {
 		result.StoreUnseen = true
-		env.Warn([]string{unseenStoreWarning(storeErr)})
+		env.Warn([]string{keyinspect.UnseenStoreWarning(storeErr)})
 	}
 
 	out := json.NewEncoder(env.Stdout)
@@ -56,12 +55,4 @@ func keyInspect(ctx context.Context, env cli.Env, f inspectFlags, _ []string) er
 		return err
 	}
 	return cli.ExitCode(1)
-}
-
-func unseenStoreWarning(err error) string {
-	warning := err.Error() + ", so the result is wrong if another version of the policy file has revoked this key"
-	if errors.Is(err, projectlookup.ErrNoStore) {
-		return warning + "; to check, set GATEWAY_STORE to the same value as on your gateway"
-	}
-	return warning + "; to check, send a request with it"
 }

@@ -1,6 +1,7 @@
 package policycmd
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -26,7 +27,7 @@ type sender struct {
 // identify verifies a credential as a gateway would with the given policy file. If credential is "-", it's read from
 // stdin. The data argument is the "gateway dev" directory that holds the secret. If it's empty, the secret comes from
 // the environment.
-func identify(env cli.Env, projects projectlookup.Projects, credential, file, data string) (*sender, error) {
+func identify(ctx context.Context, env cli.Env, projects projectlookup.Projects, credential, file, data string) (*sender, error) {
 	env.Environ = maps.Clone(env.Environ)
 	env.Environ["GATEWAY_POLICY_FILE"] = file
 	settings, err := serverenv.KeySettings(env, data)
@@ -46,7 +47,13 @@ func identify(env cli.Env, projects projectlookup.Projects, credential, file, da
 	}
 
 	env.Warn(keyinspect.AdoptedKeyWarnings(projects, []byte(credential)))
+	storeErr := projects.AddStoredRevocations(ctx, settings)
 	result, err := keyinspect.Inspect(settings, projects, credential)
+
+	// Having no store is normal here, because a policy is often explained before it's deployed.
+	if result.IsRevocable() && storeErr != nil && !errors.Is(storeErr, projectlookup.ErrNoStore) {
+		env.Warn([]string{keyinspect.UnseenStoreWarning(storeErr)})
+	}
 	return &sender{result, projects.Policy.Project(result.Project)}, err
 }
 
@@ -80,7 +87,12 @@ func (s *sender) atRoute(r *routing.Route, decider string) string {
 	if s.Denied && s.Kind != auth.Platform && r.Auth != policy.AuthDeny {
 		decider = s.deniedBy()
 	}
-	return verdict(middleware.PermitRoute(s.Principal, s.policy, &r.Effective), " because of "+decider)
+
+	err := middleware.PermitRoute(s.Principal, s.policy, &r.Effective)
+	if err == nil && s.policy.HasUnknownPlan && s.Kind != auth.Platform {
+		return "It gets 503 because the policy doesn't define its project's plan."
+	}
+	return verdict(err, " because of "+decider)
 }
 
 // deniedBy describes the policy or registry entry that denies the sender's project.

@@ -81,7 +81,7 @@ func policyExplain(ctx context.Context, env cli.Env, f explainFlags, args []stri
 	out := table.NewText(env.Stdout)
 	var from *sender
 	if f.set.Changed("credential") {
-		from, err = identify(env, projects, f.credential, file, f.data)
+		from, err = identify(ctx, env, projects, f.credential, file, f.data)
 		if err = cmp.Or(err, cli.CheckInterrupted(ctx)); err != nil {
 			return err
 		}
@@ -141,6 +141,9 @@ func explainProject(out io.Writer, pol *policy.Policy, id uuid.UUID, limits tabl
 		fmt.Fprintf(out, "  %s\t%s\t%s\n", limit.Label(), limits.Value(limit.Field, limit.Value), limit.Source)
 	}
 
+	if project.HasUnknownPlan {
+		fmt.Fprintln(out, "The policy doesn't define its plan, so its API requests get 503. Only its lock requests are served.")
+	}
 	if project.BillingDay > 1 {
 		month := usage.BillingMonth(project.BillingDay, time.Now())
 		fmt.Fprintf(out, "Its billing month began on %s, and the next begins on %s, at midnight UTC.\n",
