@@ -68,7 +68,14 @@ func startRelay(t *testing.T, upstream string) string {
 }
 
 func startChain(t *testing.T, frontStore, frontPolicy, appStore, appPolicy string, frontEnv ...string) chain {
-	c := chain{app: newSiteOn(t, appStore, appPolicy), arrived: make(chan http.Header, 100)}
+	return startChainTo(t, newSiteOn(t, appStore, appPolicy), func(upstream string) *site {
+		return newSiteOn(t, frontStore, frontPolicy, append(frontEnv, "GATEWAY_UPSTREAM="+upstream)...)
+	})
+}
+
+// startChainTo serves an app that inner protects, behind the gateway that newFront returns for the app's URL.
+func startChainTo(t *testing.T, inner *site, newFront func(upstream string) *site) chain {
+	c := chain{app: inner, arrived: make(chan http.Header, 100)}
 	app := newApp(fiber.Config{Immutable: true})
 	app.Use(func(ctx *fiber.Ctx) error {
 		c.arrived <- ctx.GetReqHeaders()
@@ -92,7 +99,7 @@ func startChain(t *testing.T, frontStore, frontPolicy, appStore, appPolicy strin
 	addAPI(app)
 	c.app.url = serveApp(t, app)
 
-	c.front = newSiteOn(t, frontStore, frontPolicy, append(frontEnv, "GATEWAY_UPSTREAM="+startRelay(t, c.app.url))...)
+	c.front = newFront(startRelay(t, c.app.url))
 	public, admin := listen(t), listen(t)
 	c.front.url = "http://" + public.Addr().String()
 

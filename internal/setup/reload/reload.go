@@ -36,11 +36,11 @@ type Files struct {
 	pending   string    // id of a new version seen by the last poll but not yet tried
 	changedAt time.Time // when a poll first saw the pending change
 
-	blocked *BlockedError // set if the last version tried was rejected because of another file
+	blocked *BlockedError // set if the last version tried was rejected because of something outside the files
 }
 
-// BlockedError rejects a version because of another file that it refers to. The version is retried once that file
-// is usable, since fixing that file doesn't change the watched files.
+// BlockedError rejects a version because of something outside the watched files, such as another file that it refers
+// to. Fixing that doesn't change the watched files, so the version is retried once IsUsable returns true.
 type BlockedError struct {
 	Err      error
 	IsUsable func() bool // called on every poll
