@@ -76,6 +76,7 @@ func (a *Admission) applyLimits(c *fasthttp.RequestCtx, r *request.Record, calle
 		request.Tally = &r.Stamp.Tally
 	}
 	if caller.Policy.HasUnknownPlan && request.Counted == nil { // otherwise a gateway in front has applied the plan
+		r.TrafficInfo.LacksPlan = true
 		return errUnknownPlan
 	}
 

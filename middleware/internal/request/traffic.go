@@ -26,6 +26,7 @@ type TrafficInfo struct {
 	errorText         string // text of the gateway's own error
 
 	LacksRateLimitStore bool // true if the error is due to the rate limit store
+	LacksPlan           bool // true if the error is due to a plan that the policy doesn't define
 	lacksStreamSlot     bool // true if the error is due to GATEWAY_UPSTREAM_MAX_WEBSOCKETS
 	lacksConnection     bool // true if the error is due to a connection limit
 	isByHook            bool // true if a hook ended the request
@@ -75,7 +76,7 @@ func (r *Record) RecordForStatus(c *fasthttp.RequestCtx) {
 	if r.Operation != audit.Registry && !anyoneCanCause && r.Code != eventcode.ShuttingDown {
 		info := &r.TrafficInfo
 		response := traffic.Cause{
-			Status: r.Status, Text: info.errorText, ByHook: info.isByHook, LacksConnection: info.lacksConnection,
+			Status: r.Status, Text: info.errorText, ByHook: info.isByHook, LacksConnection: info.lacksConnection, LacksPlan: info.LacksPlan,
 			LacksRateLimitStore: info.LacksRateLimitStore, LacksStreamSlot: info.lacksStreamSlot, LacksAuditLog: r.Code == codeAuditUnavailable,
 		}
 		r.recordTraffic(&c.Request.Header, response, r.Code)
