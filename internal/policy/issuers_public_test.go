@@ -33,7 +33,7 @@ func TestIssuers_PublicIssuerNeedsARepository(t *testing.T) {
 				text := fmt.Sprintf("issuers: {%q: %s}", c.issuer, value)
 				_, err := Parse("policy.yaml", []byte(text))
 
-				namesTheEdit := strings.Contains(fmt.Sprint(err), "name yours in subjects or claims")
+				namesTheEdit := strings.Contains(fmt.Sprint(err), "specify your repository in subjects or claims")
 				if (err != nil) != c.isRefused || namesTheEdit != c.isRefused {
 					t.Errorf("parsing %s: got the error %v, want one that names the edit: %t", text, err, c.isRefused)
 				}

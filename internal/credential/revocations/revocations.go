@@ -1,8 +1,8 @@
 // Package revocations makes the policy file's revocations permanent, like the registry's.
 //
-// A rollback, an outdated file and an undo all look the same, so no file can lift a revocation. A gateway refuses every
-// key that one of its files or its store has ever listed, and writes back those that the store lacks. That also repairs
-// a store that has lost its data, or from which a 0.29.0 gateway has removed a key.
+// A deliberate undo can't be told apart from a rollback or an outdated file, so no file can lift a revocation. A gateway
+// refuses every key that its policy file or its store has ever listed, and writes back those that the store lacks. That
+// also repairs a store that has lost its data, or from which a 0.29.0 gateway has removed a key.
 package revocations
 
 import (
@@ -40,7 +40,7 @@ type Set struct {
 	listed  keySet   // keys in the current file
 	stored  keySet   // keys in the store at the last read; nil until the store has responded
 	unsaved []string // names of the keys that the store lacks and has space for
-	leftOut int      // number of keys that it has no space for
+	leftOut int      // number of keys that the store has no space for
 }
 
 // New returns the revocations of a gateway that starts with the given policy. It keeps applied up to date.

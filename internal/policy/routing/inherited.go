@@ -62,7 +62,7 @@ func (r *Route) Pricing() (fields []policy.Explanation) {
 	return fields
 }
 
-// InheritedLimits returns the limits on the given plan whose counters r shares with a route above it.
+// InheritedLimits returns the limits whose counters r shares with a route above it, for projects on the given plan.
 func (r *Route) InheritedLimits(plan string) (fields []policy.Explanation) {
 	for _, limit := range r.ExplainLimits(plan) {
 		isInherited := limit.Scope != r.Prefix && !limitdef.IsGroup(limit.Scope)

@@ -1,8 +1,8 @@
-// Package nameset follows the set of names in which a lock store remembers what its gateways have served with: their
-// settings (package inuse) and their revoked keys (package revocations).
+// Package nameset keeps a gateway in sync with a set of names in its lock store. The set records the settings that the
+// store's gateways have used (package inuse) and the keys that they've revoked (package revocations).
 //
 // The set only grows. A gateway adds names only once it's serving, so a failed start or a check affects no other
-// gateway. It rereads the set every minute and just before it stops, and adds again whatever the store has lost.
+// gateway. It rereads the set every minute and just before it stops, and restores any names that the store has lost.
 package nameset
 
 import (
@@ -40,7 +40,7 @@ type Storage interface {
 	AddInUse(ctx context.Context, names ...string) error
 }
 
-// Subject owns some of the names. Its methods are safe for concurrent use and do no I/O.
+// Subject is responsible for one kind of name. Its methods are safe for concurrent use and do no I/O.
 type Subject interface {
 	// Load receives the whole set after each read or write. It must not modify names.
 	Load(names []string)
@@ -103,7 +103,7 @@ func (f *Follower) repeat(ctx context.Context, err error) {
 	}
 }
 
-// waitToRetry waits until the store is back or, if it isn't down, longer after each failure.
+// waitToRetry waits for the store to come back if it's down. Otherwise it backs off. It returns false if ctx ends first.
 func (f *Follower) waitToRetry(ctx context.Context, failures int) bool {
 	if f.config.IsDown() {
 		return waitUntil(ctx, outageDelay, func() bool { return !f.config.IsDown() })
@@ -183,8 +183,8 @@ func (f *Follower) NoteServing() {
 	}
 }
 
-// CatchUp does now what the background work would do shortly. It keeps a gateway from becoming ready before it has
-// read the set and added its own names.
+// CatchUp syncs immediately if the set hasn't been read or names are waiting to be added. It keeps a gateway from
+// becoming ready before it has done both.
 func (f *Follower) CatchUp(ctx context.Context) {
 	if f == nil {
 		return

@@ -57,7 +57,7 @@ type Admission struct {
 	Traffic  *traffic.Monitor   // detects failing routes and locked-out customers; may be nil
 	InUse    *inuse.Checker     // reports missing settings; may be nil
 
-	StoredNames *nameset.Follower // is told when requests arrive; may be nil
+	StoredNames *nameset.Follower // notified of each request; may be nil
 
 	// OnCredential, if not nil, is called with each valid credential and the request's arrival time. It must not block.
 	OnCredential func(p auth.Principal, revoked bool, at time.Time)

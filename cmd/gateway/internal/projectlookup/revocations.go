@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/storeerr"
 )
 
-// ErrNoStore means that the settings name a local store that doesn't exist, as they do by default.
+// ErrNoStore means that the settings specify a local store that doesn't exist, as is usual if GATEWAY_STORE is unset.
 var ErrNoStore = errors.New("no store was checked")
 
 // AddStoredRevocations makes Policy revoke the keys that the store remembers from other policy files. If it can't read
