@@ -29,7 +29,7 @@ func TestAlerts_GiveSafeAdvice(t *testing.T) {
 		"GatewayLeaseLimitReached":   "individual locks whose holders have stopped",
 		"GatewayLeasesTakenOver":     "didn't renew them in time",
 		"GatewayClockDifference":     "a jump forward ends leases early",
-		"GatewayPoliciesDiffer":      "an older one can make revoked keys work again",
+		"GatewayPoliciesDiffer":      "an older one lifts the suspensions that it lacks",
 		"GatewaySecretsDiffer":       "leaving out any that leaked",
 	} {
 		if got := descriptions[alert]; !strings.Contains(got, want) {
