@@ -9,7 +9,7 @@ import (
 
 // publicIssuers are the issuers that let a job in any repository get a token for any audience. Each maps to an
 // example of a field that admits only the operator's own repository.
-var publicIssuers = map[string]string{
+var publicIssuers = map[string]string{ //nolint:gosec // these are URLs and examples, not credentials
 	"https://token.actions.githubusercontent.com": `claims: {repository_id: "YOUR_REPOSITORY_ID"}`,
 	"https://gitlab.com":                          `claims: {project_id: "YOUR_GITLAB_PROJECT_ID"}`,
 }

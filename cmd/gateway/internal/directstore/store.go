@@ -3,7 +3,6 @@
 package directstore
 
 import (
-	"context"
 	"fmt"
 	"log/slog"
 	"os"
@@ -12,10 +11,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/internal/storage/backend"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/boltstore"
-	"github.com/project-locks/gateway/lockcore/store/pgstore"
 	"github.com/project-locks/gateway/stores"
 )
 
@@ -41,25 +37,4 @@ func OpenExisting(settings configs.Settings) (store.Store, error) {
 		}
 	}
 	return Open(settings)
-}
-
-// ReadNames returns the store's record of revoked keys and of the settings in use. It changes nothing in the store.
-func ReadNames(ctx context.Context, settings configs.Settings) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, settings.StoreTimeout)
-	defer cancel()
-
-	// Opening these stores would create or migrate them.
-	switch url := settings.Store; url.Scheme {
-	case configs.SchemeBolt:
-		return boltstore.ReadInUse(url.Path)
-	case configs.SchemePostgres:
-		return pgstore.ReadInUse(ctx, string(url.Bytes()), settings.StoreTimeout)
-	}
-
-	s, err := OpenWith(settings, slog.New(slog.DiscardHandler))
-	if err != nil {
-		return nil, err
-	}
-	defer s.Close() //nolint:errcheck // only read
-	return backend.Of(s).InUse(ctx)
 }

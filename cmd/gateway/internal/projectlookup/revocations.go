@@ -7,10 +7,10 @@ import (
 	"io/fs"
 	"maps"
 
-	"github.com/project-locks/gateway/cmd/gateway/internal/directstore"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/credential/revocations"
 	"github.com/project-locks/gateway/internal/storage/storeerr"
+	"github.com/project-locks/gateway/stores"
 )
 
 // ErrNoStore means that the settings specify a local store that doesn't exist, as is usual if GATEWAY_STORE is unset.
@@ -20,7 +20,7 @@ var ErrNoStore = errors.New("no store was checked")
 // them, it returns an error and leaves Policy unchanged. The error wraps storeerr.ErrInUse if a gateway has the local
 // file open.
 func (k *Projects) AddStoredRevocations(ctx context.Context, settings configs.Settings) error {
-	names, err := directstore.ReadNames(ctx, settings)
+	names, err := stores.ReadInUse(ctx, settings)
 	switch {
 	case settings.Store.Path != "" && errors.Is(err, fs.ErrNotExist):
 		return ErrNoStore
