@@ -75,7 +75,7 @@ type projectUsage struct {
 	dayEndsAt time.Time
 }
 
-// readUsage returns the project's usage, along with the result that it was added up from.
+// readUsage returns the project's usage, along with the result that has its caveats.
 func (c *call) readUsage(billingDay int) (*projectUsage, usage.Result, error) {
 	if c.Usage == nil {
 		return nil, usage.Result{}, errors.New("the gateway doesn't track usage")
@@ -85,21 +85,14 @@ func (c *call) readUsage(billingDay int) (*projectUsage, usage.Result, error) {
 	defer cancel()
 
 	now := time.Now()
-	month := usage.BillingMonth(billingDay, now)
-	result, err := c.Usage.Read(ctx, usage.Query{Project: c.project, Since: month.Start, By: usage.ByDay})
+	spent, result, err := c.Usage.ReadSpending(ctx, c.project, billingDay, now)
 	if err != nil {
 		return nil, usage.Result{}, err
 	}
 
-	today := usage.Day.At(now)
-	used := &projectUsage{MonthEndsAt: month.End, dayEndsAt: today.End()}
-	for _, row := range result.Rows {
-		used.ThisMonth += row.Requests
-		used.CreditsThisMonth += row.Credits
-		if row.Time.Equal(today.Start()) {
-			used.Today += row.Requests
-			used.CreditsToday += row.Credits
-		}
-	}
-	return used, result, nil
+	return &projectUsage{
+		Today: spent.Today.Requests, ThisMonth: spent.ThisMonth.Requests,
+		CreditsToday: spent.Today.Credits, CreditsThisMonth: spent.ThisMonth.Credits,
+		MonthEndsAt: usage.BillingMonth(billingDay, now).End, dayEndsAt: usage.Day.At(now).End(),
+	}, result, nil
 }
