@@ -163,3 +163,15 @@ func TestClient_HasOneKindOfErrorForSeveralGateways(t *testing.T) {
 	wantKind(t, "Check with one gateway down", clientOf(t, noRegistry, deadURL(t)).Check(t.Context()), customers.ErrUnavailable)
 	wantKind(t, "Check without any registry", clientOf(t, noRegistry, startFake(t, bareNotFound, bareNotFound).url).Check(t.Context()), customers.ErrNoRegistry)
 }
+
+func TestClient_ReportsARefusedKeyAlongsideAnOutage(t *testing.T) {
+	t.Parallel()
+	forbidden := reply{http.StatusForbidden, `{"error": "Not a manager.", "code": "forbidden"}`}
+	c := clientOf(t, startFake(t, notApplied, notApplied).url, startFake(t, forbidden, forbidden).url)
+
+	err := c.Check(t.Context())
+	wantKind(t, "Check", err, customers.ErrUnavailable)
+	if response, ok := errors.AsType[*customers.Error](err); !ok || response.Status != http.StatusForbidden {
+		t.Errorf("the response in the error %q: got %v, want the 403", err, response)
+	}
+}
