@@ -57,19 +57,19 @@ func (s site) want(status int, text, line, credential, form string) (fields stru
 	return fields
 }
 
-// useUp calls the API until it refuses with the given status, and returns the number of calls that it served.
-func (s site) useUp(key string, refusal int) (served int) {
+// useUp repeats a request until it's refused with the given status, and returns the number of requests that were served.
+func (s site) useUp(line, credential string, refusal int) (served int) {
 	s.t.Helper()
 	for ; served < 5000; served++ {
-		switch status, body, _ := s.send("GET /api/hello", key, ""); status {
+		switch status, body, _ := s.send(line, credential, ""); status {
 		case http.StatusOK:
 		case refusal:
 			return served
 		default:
-			s.t.Fatalf("GET /api/hello: got %d %s, want 200 or %d", status, body, refusal)
+			s.t.Fatalf("%s: got %d %s, want 200 or %d", line, status, body, refusal)
 		}
 	}
-	s.t.Fatalf("GET /api/hello: got no %d after %d requests", refusal, served)
+	s.t.Fatalf("%s: got no %d after %d requests", line, refusal, served)
 	return 0
 }
 
@@ -99,14 +99,16 @@ func TestCustomer_FromSignUpToTheBill(t *testing.T) {
 	token := s.signUp("ada@example.com")
 	key := s.want(http.StatusOK, "sk-", "POST /account/keys", token, "label=first")
 
-	served := s.useUp(key.Key, http.StatusPaymentRequired)
+	served := s.useUp("GET /api/hello", key.Key, http.StatusPaymentRequired)
 	s.want(http.StatusOK, `"limit":50,"used":50,"remaining":0`, "GET /account/usage", token, "")
 	s.want(http.StatusOK, "pro", "POST /account/upgrade", token, "")
 
 	// The key leaks, and someone uses up the rate limit with it.
-	served += s.useUp(key.Key, http.StatusTooManyRequests)
+	served += s.useUp("GET /api/hello", key.Key, http.StatusTooManyRequests)
 	s.want(http.StatusForbidden, "detail", "POST /account/keys", key.Key, "")
+	s.useUp("GET /account/usage", token, http.StatusTooManyRequests)
 	s.want(http.StatusOK, `"works":true`, "GET /account/keys", token, "")
+	s.useUp("GET /account/keys", token, http.StatusTooManyRequests)
 	s.want(http.StatusOK, key.ID, "DELETE /account/keys/"+key.ID, token, "")
 	s.want(http.StatusUnauthorized, "detail", "GET /api/hello", key.Key, "")
 

@@ -4,13 +4,15 @@ routes:
   /api: {auth: service_role, cost: 10}
   /account: {auth: {roles: [authenticated]}, billable: false}
   /account/keys: {billable: false}
+  /account/keys/{id}: {billable: false}
 default:
   used_up_status: 402
-  # Each route has its own rate limit. With one for the whole project, a leaked key could block the page that revokes it.
+  # Each route has its own rate limit. With a shared one, a leaked key or a busy page could block revocation.
   routes:
     /api: {requests_per_minute: 600}
     /account: {requests_per_minute: 60}
     /account/keys: {requests_per_minute: 60}
+    /account/keys/{id}: {requests_per_minute: 60}
 plans:
   free: {credits_per_month: 50}
   pro: {credits_per_month: 1000000}

@@ -110,6 +110,26 @@ func TestCustomers_IssuedAndAdoptedKeysWorkUntilRevoked(t *testing.T) {
 	s.wantStatus(http.StatusUnauthorized, http.MethodGet, "/api", adopted)
 }
 
+func TestCustomers_BusyPagesDoNotBlockRevocation(t *testing.T) {
+	s, project := newSaaS(t), uuid.New()
+	_, err := signUp(t.Context(), s.client, project)
+	must(t, err)
+	token, err := s.g.Sign(auth.Grant{Kind: auth.AuthUser, Project: project, UserID: "ada", ExpiresAt: time.Now().Add(time.Hour)})
+	must(t, err)
+	keys, err := s.client.Keys(t.Context(), project)
+	must(t, err)
+
+	for _, page := range []string{"/account/usage", "/account/keys"} {
+		for range 150 { // enough to use up the limits of two minutes
+			request := httptest.NewRequest(http.MethodGet, page, nil)
+			request.Header = bearer(token)
+			_, err := s.app.Test(request, -1)
+			must(t, err)
+		}
+	}
+	s.wantStatus(http.StatusNoContent, http.MethodDelete, "/account/keys/"+keys[0].ID, token)
+}
+
 func TestCustomers_LastMonthIsInvoiced(t *testing.T) {
 	db := invoices{}
 	must(t, invoice(t.Context(), newSaaS(t).client, db))

@@ -68,7 +68,12 @@ func addRoutes(app *fiber.App, g *gateway.Gateway, _ database) {
 
 	// fragment: embedding.md g.GuardFor
 
-	// fragment: embedding.md g.Admin()
+	// fragment: embedding.md requireOperator
+}
+
+// serveAdmin is only compiled, because its port may be taken.
+func serveAdmin(g *gateway.Gateway) {
+	// fragment: embedding.md admin.ListenAndServe
 }
 
 // embeddingApp is a running app with some of the page's routes.
