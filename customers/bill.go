@@ -14,7 +14,7 @@ type Bill struct {
 	Month string     `json:"month"` // like 2026-11
 	Lines []BillLine `json:"lines"`
 	Gaps  []Gap      `json:"gaps"`
-	Notes []string   `json:"notes,omitzero"` // remarks for people, about anything but missing usage
+	Notes []string   `json:"notes,omitzero"` // human-readable warnings that aren't about missing usage
 }
 
 // BillLine is the usage of a project that had usage or a plan, including removed ones and those in the policy file.
@@ -38,9 +38,9 @@ type PlanStart struct {
 	Since time.Time `json:"since"` // midnight UTC
 }
 
-// Gap is a period whose usage may be missing for good. Record it with your invoices.
+// Gap is a period whose usage may be permanently lost. Record it with your invoices.
 type Gap struct {
-	Cause   string    `json:"cause"`   // such as began, before counting did, or ended, by a crash; see docs/reference/registry-api.md
+	Cause   string    `json:"cause"`   // such as "began" (counting hadn't begun) or "ended" (a crash); see docs/reference/registry-api.md
 	Gateway string    `json:"gateway"` // empty unless the gap concerns one gateway
 	From    time.Time `json:"from"`
 	Until   time.Time `json:"until"`

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Field is a value for one of a project's fields. If a call gets a field twice, the last value counts.
+// Field is a value for one of a project's fields. If a field is passed twice, the last value wins.
 type Field struct {
 	name  string
 	value any // nil removes the field

@@ -10,9 +10,9 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// Requests returns the audit events of a project's requests that have a request id, X-Request-Id or trace id. It
-// returns the latest 1,000 at most, oldest first. Another project's request gets the same [ErrNotFound] as one that
-// the audit history doesn't have.
+// Requests returns the audit events of a project's requests with the given request id, X-Request-Id or trace id. It
+// returns the latest 1,000 at most, oldest first. The error is [ErrNotFound] for another project's request, and for one
+// that isn't in the audit history. A request takes about a second to get there.
 func (c *Client) Requests(ctx context.Context, project uuid.UUID, id string) ([]audit.Event, error) {
 	if err := checkURLText("request id", id); err != nil {
 		return nil, err

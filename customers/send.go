@@ -43,7 +43,7 @@ func (c *Client) send(ctx context.Context, base string, r call) error {
 	return nil
 }
 
-// reply is a response that was read to its end.
+// reply is a fully read response.
 type reply struct {
 	status    int
 	requestID string
@@ -178,8 +178,8 @@ func (c *Client) refusal(ctx context.Context, base string, r call, response repl
 
 var errOldGateway = kindError{errors.New("the gateway is too old for this call; upgrade it to 0.30.0 or later"), errors.ErrUnsupported}
 
-// explainBareNotFound classifies a 404 that doesn't say which input wasn't found, as a registry's does. It must not
-// pass for a missing customer unless that is certain.
+// explainBareNotFound classifies a 404 that doesn't name the missing input, which a current registry always does. It
+// returns ErrNotFound only if the response is certain to have come from a registry.
 func (c *Client) explainBareNotFound(ctx context.Context, base string, r call, response *Error) error {
 	if err := c.send(ctx, base, checkCall()); err != nil {
 		return err

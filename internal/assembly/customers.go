@@ -15,7 +15,7 @@ import (
 // Customers returns a client that calls the registry endpoints in memory.
 func (g *Gateway) Customers() *customers.Client { return g.requests.Customers }
 
-// registryRecords returns the reads that the registry endpoints need from the records.
+// registryRecords returns the functions with which the registry endpoints read bills, events and key uses.
 func (g *Gateway) registryRecords() calls.Records {
 	bills := billReader{source: g.usageSource(), reading: make(chan struct{}, 1)}
 	return calls.Records{Bill: bills.read, Events: g.records.History.Find, LastUses: g.records.Keys.LastUses}

@@ -49,7 +49,7 @@ func (a *Admission) checkKnown(project uuid.UUID) error {
 	return a.Registry.CheckKnown(project)
 }
 
-// awaitRegistration waits for the next registry read if a denied project is unknown, and reports whether there was one.
+// awaitRegistration waits for the next registry read if a denied project is unknown, and reports whether the read succeeded.
 // An app signs a token right after it adds a customer, and that token's first request may reach another gateway.
 func (a *Admission) awaitRegistration(c *fasthttp.RequestCtx, denied *policy.Project) bool {
 	isUnknown := !denied.Listed() && !denied.Removed
