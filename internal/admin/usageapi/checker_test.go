@@ -245,7 +245,7 @@ func (b *business) work() {
 		b.notePlans()
 
 		if b.random.IntN(4) == 0 {
-			b.gateways[b.random.IntN(allGateways)].Add(usage.Request{Time: time.Now(), Project: uuid.UUID{byte(1 + b.random.IntN(12))}})
+			b.gateways[b.random.IntN(allGateways)].Add(usage.Request{Time: time.Now(), Project: b.anyProject(1, 12)})
 		}
 		b.checkBills()
 	}
@@ -253,9 +253,13 @@ func (b *business) work() {
 
 func (b *business) anyPlan() string { return []string{"free", "pro", "max"}[b.random.IntN(3)] }
 
-func (b *business) inFile() uuid.UUID { return uuid.UUID{byte(1 + b.random.IntN(6))} }
+func (b *business) anyProject(first, last int) uuid.UUID {
+	return uuid.UUID{byte(first + b.random.IntN(last-first+1))} //nolint:gosec // at most 12
+}
 
-func (b *business) inRegistry() uuid.UUID { return uuid.UUID{byte(7 + b.random.IntN(4))} }
+func (b *business) inFile() uuid.UUID { return b.anyProject(1, 6) }
+
+func (b *business) inRegistry() uuid.UUID { return b.anyProject(7, 10) }
 
 // reload makes the selling gateways load a changed copy of the file.
 func (b *business) reload(change func(*policyFile)) {
