@@ -34,8 +34,8 @@ func TestApp_CountsEachRequestOnceIfNginxChangesItsURL(t *testing.T) {
 	fixture.WantBilled(t, g, "2 requests, 0 failed")
 
 	traffic := harness.Call(t, nil, "", "traffic", "--admin", g.AdminURL, "--by", "route", "--json")
-	var rows []struct{ Requests int }
-	if err := json.Unmarshal([]byte(traffic.Stdout), &rows); err != nil || len(rows) != 1 || rows[0].Requests != 2 {
+	var row struct{ Requests int }
+	if err := json.Unmarshal([]byte(traffic.Stdout), &row); err != nil || row.Requests != 2 {
 		t.Errorf("gateway traffic: got %+v, want one route with 2 requests", traffic)
 	}
 }
