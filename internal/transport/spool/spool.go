@@ -63,9 +63,9 @@ type Spool struct {
 	files   *budget
 	written atomic.Int64 // bytes in the files; lags behind blocks, which are taken in advance
 
-	lastUnusable wait.LastTime // when a body last failed with ErrUnusable
-	lastTooLarge wait.LastTime // when a body last didn't fit, regardless of the other bodies
-	lastLargest  atomic.Int64  // the most bytes that would have fit then
+	lastUnusable wait.LastTime // time of the latest ErrUnusable
+	lastTooLarge wait.LastTime // time of the latest body that wouldn't have fit even alone
+	lastLargest  atomic.Int64  // size limit that applied to that body, in bytes
 }
 
 // New returns a Spool that keeps up to maxFiles temporary files in dir. It doesn't touch dir until a body needs it.
