@@ -65,7 +65,7 @@ func (s *server) wantCredits(when string, m *Meter, today, thisMonth int64) {
 }
 
 func TestBalance_IncludesAnticipatedUsageOnce(t *testing.T) {
-	inBubble(t, func(t *testing.T, s *server) {
+	inBubble(t, func(_ *testing.T, s *server) {
 		s.allowed = Allowance{PerMonth: Amount{Credits: 100}}
 		front, app := s.gateway(), s.gateway()
 		s.wantCredits("at first", app, 0, 0)

@@ -19,7 +19,7 @@ import (
 type appDetector struct {
 	hasSentReceipt atomic.Bool
 	hasResponded   atomic.Bool
-	lastProbe      wait.LastTime // when the upstream last got a stamp only to find out whether it has become an app
+	lastProbe      wait.LastTime // time of the last stamp that was sent only to find out whether the upstream is now an app
 }
 
 func (d *appDetector) mayBeApp() bool { return d.hasSentReceipt.Load() || !d.hasResponded.Load() }
