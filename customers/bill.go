@@ -38,7 +38,7 @@ type PlanStart struct {
 	Since time.Time `json:"since"` // midnight UTC
 }
 
-// Gap is a period whose usage may be permanently lost. Record it with your invoices.
+// Gap is a period whose usage may be missing. In a final bill, that is permanent, so record it with your invoices.
 type Gap struct {
 	Cause   string    `json:"cause"`   // such as "began" (counting hadn't begun) or "ended" (a crash); see docs/reference/registry-api.md
 	Gateway string    `json:"gateway"` // empty unless the gap concerns one gateway
@@ -52,7 +52,7 @@ func (c *Client) Bill(ctx context.Context, year int, month time.Month) (Bill, er
 	return c.bill(ctx, fmt.Sprintf("%04d-%02d", year, int(month)))
 }
 
-// BillSoFar returns the current month's bill.
+// BillSoFar returns the current month's bill. It doesn't wait for a gateway that has crashed, but lists a [Gap].
 func (c *Client) BillSoFar(ctx context.Context) (Bill, error) { return c.bill(ctx, "this") }
 
 func (c *Client) bill(ctx context.Context, month string) (Bill, error) {

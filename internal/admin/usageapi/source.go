@@ -39,7 +39,7 @@ type PastProjects func(ctx context.Context, since, end time.Time) (map[uuid.UUID
 type Bill struct {
 	Month string      `json:"month"`
 	Lines []Row       `json:"lines"`
-	Gaps  []usage.Gap `json:"gaps"`            // periods for which usage may be lost for good
+	Gaps  []usage.Gap `json:"gaps"`            // periods for which usage may be missing; for good, if the month has ended
 	Notes []string    `json:"notes,omitempty"` // remarks for people, which don't mean that usage is missing
 }
 
@@ -105,9 +105,10 @@ func (s Source) withNames(ctx context.Context, q Query, result usage.Result) rep
 }
 
 // billOf turns a month's usage into its bill. It fails if a later attempt could give a better bill, because an invoice
-// is hard to take back.
+// is hard to take back. The current month's bill is never final, so usage that has yet to arrive is only a gap in it.
 func (s Source) billOf(ctx context.Context, q Query, result usage.Result) (bill report, err error) {
-	if i := slices.IndexFunc(result.Gaps, usage.Gap.IsTemporary); i >= 0 {
+	hasEnded := !q.Until.After(time.Now())
+	if i := slices.IndexFunc(result.Gaps, usage.Gap.IsTemporary); hasEnded && i >= 0 {
 		reason := strings.TrimSuffix(result.Gaps[i].String(), ".")
 		return report{}, errors.New("a bill waits for all usage, for up to an hour after a crash: " + reason)
 	}

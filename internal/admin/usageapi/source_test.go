@@ -40,13 +40,15 @@ func TestBill_FailsOnlyIfARetryCanCureIt(t *testing.T) {
 				return nil, c.registryError
 			}
 
-			for _, month := range []string{"2020-11", "this"} {
+			// The current month's bill is never final, so any gap in it is only a caveat.
+			for month, isFinal := range map[string]bool{"2020-11": true, "this": false} {
+				wantsError := c.registryError != nil || (isFinal && c.wantError != "")
 				bill, err := source.Bill(t.Context(), month)
 				r := get(t, New(source), "month="+month)
 				switch {
-				case c.wantError == "" && (err != nil || len(bill.Gaps) != 1 || r.Code != http.StatusOK):
+				case !wantsError && (err != nil || len(bill.Gaps) != 1 || r.Code != http.StatusOK):
 					t.Errorf("month %s: got the gaps %v, the error %v and status %d, want a bill with one gap", month, bill.Gaps, err, r.Code)
-				case c.wantError != "" && (err == nil || r.Code != http.StatusServiceUnavailable || !strings.Contains(r.Body.String(), c.wantError)):
+				case wantsError && (err == nil || r.Code != http.StatusServiceUnavailable || !strings.Contains(r.Body.String(), c.wantError)):
 					t.Errorf("month %s: got the error %v and the response %d %s, want 503 with %q", month, err, r.Code, r.Body, c.wantError)
 				}
 			}
