@@ -172,10 +172,14 @@ func (m *Meter) backdated(ctx context.Context, month Period, own *ownMonth) (Ter
 	return older, nil
 }
 
-// addTerms adds a month's record to the result.
+// addTerms adds a month's record to the result. If this gateway can't write its terms, as when the store is full, that is
+// an error only for a month that has ended. The current month's result isn't final, so it takes them from memory.
 func (m *Meter) addTerms(ctx context.Context, month Period, result *Result) error {
+	var unwritten TermsRecord
 	if own := m.terms.due()[month]; own != nil && !own.isWritten {
-		if err := m.Flush(ctx); err != nil {
+		if month == Month.At(time.Now()) {
+			unwritten = own.terms
+		} else if err := m.Flush(ctx); err != nil {
 			return err
 		}
 	}
@@ -186,6 +190,9 @@ func (m *Meter) addTerms(ctx context.Context, month Period, result *Result) erro
 	}
 
 	result.Terms = stored.decoded()
+	if unwritten != nil {
+		result.Terms = result.Terms.merged(unwritten)
+	}
 	if len(stored) >= maxTerms {
 		result.addGaps([]Gap{{Cause: causeFull, From: month.Start(), Until: month.last()}})
 	}

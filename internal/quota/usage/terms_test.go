@@ -134,6 +134,30 @@ func TestTerms_OutageAtTheEndOfAMonthHoldsBackItsBill(t *testing.T) {
 	})
 }
 
+func TestTerms_CurrentMonthIsReadableWhileTheStoreIsFull(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		time.Sleep(time.Until(at("2000-01-31 23:58")))
+		m := s.gateway()
+		m.SetTerms(onFree)
+		sleep(time.Minute)
+		s.set(func() { s.full = true })
+		m.SetTerms(onPro)
+		sleep(writeInterval)
+
+		january := Query{Since: newYear, Until: at("2000-02-01 00:00"), Terms: true}
+		result := read(t, m, january)
+		if plan := result.Terms[ProjectKey(shop)].Plan; plan != "pro" || !slices.ContainsFunc(result.Gaps, Gap.IsTemporary) {
+			t.Errorf("during the month: got the plan %q and the gaps %v, want pro and a temporary gap", plan, result.Gaps)
+		}
+
+		sleep(2 * time.Minute)
+		if _, err := m.Read(t.Context(), january); err == nil {
+			t.Error("after the month: got its unwritten terms, want an error")
+		}
+		s.set(func() { s.full = false })
+	})
+}
+
 func TestTerms_ReloadJustAfterMidnightKeepsBothPlans(t *testing.T) {
 	inBubble(t, func(_ *testing.T, s *server) {
 		time.Sleep(time.Until(at("2000-02-01 00:00").Add(-time.Second)))
