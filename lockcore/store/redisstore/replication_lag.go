@@ -61,7 +61,8 @@ const (
 	// maxProbeDelay is how much longer than its wait a probe may take before it's overdue.
 	maxProbeDelay = time.Second
 
-	// maxStall is the longest delay of a probe that doesn't restart the streak. It's too short for a failover.
+	// maxStall is the longest delay of a probe that doesn't restart the streak. With the default timeout, such a
+	// probe ends before a failover does.
 	maxStall = 3 * time.Second
 )
 
