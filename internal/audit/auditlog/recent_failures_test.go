@@ -75,7 +75,7 @@ func TestRecentFailures_ReportsTimeRangeActuallySearched(t *testing.T) {
 
 			got, err := Search{Archive: newSharedArchive(t, h, io.Discard), Forwarded: configs.AuditErrors}.RecentFailures(t.Context())
 			if err != nil || !strings.HasPrefix(got.Sentence, "In the last "+c.want) {
-				t.Errorf("%s: got %q and the error %v, want %q", name, got, err, c.want)
+				t.Errorf("%s: got %+v and the error %v, want %+v", name, got, err, c.want)
 			}
 		})
 	}
@@ -98,7 +98,7 @@ func TestRecentFailures_RespectsPolicyAndAuditSetting(t *testing.T) {
 			"":                  "",
 		} {
 			if got, err := (Search{Archive: archive, Policy: routes, Forwarded: setting}).RecentFailures(t.Context()); err != nil || got.Sentence != want {
-				t.Errorf("with the setting %q: got %q and the error %v, want %q", setting, got, err, want)
+				t.Errorf("with the setting %q: got %+v and the error %v, want %+v", setting, got, err, want)
 			}
 		}
 	})
