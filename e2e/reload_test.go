@@ -37,11 +37,13 @@ func TestPolicyFile_Reloads(t *testing.T) {
 	testkit.Eventually(t, "the invalid file is logged", func() bool { return hasLoggedError(g, path) })
 	old.Read("key").Want(401, "unauthorized").Mentions("revoked")
 
-	harness.Rewrite(t, path+".new", revoked(""))
+	harness.Rewrite(t, path+".new", revoked("key_new"))
 	if err := os.Rename(path+".new", path); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, "the key is valid again", func() bool { return old.Read("key").Status == 200 })
+	next := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_new"}))
+	testkit.Eventually(t, "the repaired file applies", func() bool { return next.Read("key").Status == 401 })
+	old.Read("key").Want(401, "unauthorized").Mentions("revoked")
 }
 
 // hasLoggedError reports whether the service log has an error that mentions words.
