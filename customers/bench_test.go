@@ -8,7 +8,9 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -116,9 +118,10 @@ func orderOnceEach(b *testing.B, s *shop, all []customer) {
 		}
 
 		if i%5000 == 0 {
-			testkit.Eventually(b, "the usage is stored", func() bool {
-				quota, _ := s.Customers().Quota(b.Context(), c.id)
-				return quota.CreditsPerMonth.Used > 0
+			testkit.Eventually(b, "the usage is stored", func() bool { // a report first writes the gateway's usage
+				report := httptest.NewRecorder()
+				s.Admin().ServeHTTP(report, httptest.NewRequestWithContext(b.Context(), http.MethodGet, "http://localhost/usage?project="+c.id.String(), nil))
+				return report.Code == http.StatusOK && strings.Contains(report.Body.String(), c.id.String())
 			})
 		}
 	}
