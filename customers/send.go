@@ -95,7 +95,7 @@ func (r call) limits() (timeout time.Duration, maxBody int) {
 	return callTimeout, maxResponse
 }
 
-// dialErrorIn returns the failure to connect that caused err, or nil if there is none.
+// dialErrorIn returns the connection failure that caused err, or nil if err has another cause.
 func dialErrorIn(err error) error {
 	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" {
 		return failed

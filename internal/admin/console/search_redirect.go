@@ -23,7 +23,7 @@ func (d *searchData) mayLackLocks() bool {
 	return d.Problem != nil || d.ListProblem != nil || d.Unread || d.More
 }
 
-// unsearched lists the sources that couldn't be read, or returns "" if there are none.
+// unsearched lists the sources that couldn't be read. It returns "" if all of them were searched.
 func (d *searchData) unsearched() string {
 	var names []string
 	if d.Found.Keys.Problem != nil {

@@ -23,7 +23,7 @@ var ErrInvalidMonth = errors.New("the month is invalid")
 type Source struct {
 	Usage  Reader
 	Policy func() *policy.Policy // returns the current policy, including the registered projects
-	File   func() *policy.Policy // returns the current policy file alone; nil if there is none
+	File   func() *policy.Policy // returns the current policy without the registry; nil without a policy file
 	Past   PastProjects          // nil without a registry
 }
 

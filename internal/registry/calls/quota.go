@@ -13,7 +13,7 @@ import (
 
 // allowance is the state of one daily or monthly quota.
 type allowance struct {
-	Limit     *int64    `json:"limit"` // nil if there is none
+	Limit     *int64    `json:"limit"` // nil if there is no limit
 	Used      int64     `json:"used"`
 	Remaining *int64    `json:"remaining"` // nil if there is no limit
 	ResetsAt  time.Time `json:"resets_at"`

@@ -25,7 +25,7 @@ func fitMemory(settings configs.Settings) {
 	case errors.Is(err, memlimit.ErrNoLimit), errors.Is(err, memlimit.ErrNoCgroup), errors.Is(err, memlimit.ErrCgroupsNotSupported):
 		return
 	case err != nil: // usual in a sandbox that hides its cgroups
-		slog.Info("can't read the cgroup's memory limit, so the gateway assumes that there is none", "error", err)
+		slog.Info("can't read the cgroup's memory limit, so the gateway assumes that memory is unlimited", "error", err)
 		return
 	}
 
