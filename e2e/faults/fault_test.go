@@ -39,7 +39,7 @@ type fault struct {
 // failsOver reports whether another server takes over from the primary. Floods are final but don't fail over.
 func (f fault) failsOver() bool { return f.final && !f.floods }
 
-// excuses returns the violations that docs/guarantees-locks.md allows for this fault.
+// excuses returns the violations that docs/reference/lock-faults.md allows for this fault.
 func (f fault) excuses(s setup) []history.Kind {
 	afterAnyLoss := []history.Kind{history.QuotaExceeded, history.RolledBack, history.StillTaken}
 	switch {

@@ -12,7 +12,7 @@ import (
 
 const shortPause = 1500 * time.Millisecond
 
-// startShortPause starts two gateways with a short store timeout and the shortest recovery pause that docs/redis.md
+// startShortPause starts two gateways with a short store timeout and the shortest recovery pause that docs/redis-failover.md
 // allows with it. They reach a primary, which has one replica, through an address that can move.
 func startShortPause(t *testing.T, d *deployment) {
 	d.redis = &shard{t: t, primary: redistest.Start(t, noSyncDelay...)}

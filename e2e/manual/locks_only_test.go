@@ -42,7 +42,7 @@ func TestLocksOnly_ManualWalkthrough(t *testing.T) {
 	}
 
 	script := strings.NewReplacer(replacements...).Replace(strings.Join(fixture.CodeBlocks(t, locksOnlyPage, "sh"), ""))
-	out := harness.RunShell(t, script+afterLocksOnly, "GATEWAY_ADDR="+public, "GATEWAY_ADMIN_ADDR="+admin, "GATEWAY_STORE_TIMEOUT=20s")
+	out := harness.RunShell(t, saveRedisSettings(t)+script+afterLocksOnly, "GATEWAY_ADDR="+public, "GATEWAY_ADMIN_ADDR="+admin, "GATEWAY_STORE_TIMEOUT=20s")
 
 	for _, want := range []string{"I hold the lock, with the token 1", "cron mails: [writing the report]\n", "the worker has kept its lock\n"} {
 		if !strings.Contains(out, want) {

@@ -26,6 +26,13 @@ func withFreePorts(t *testing.T, script string, ports ...string) string {
 	return script
 }
 
+// saveRedisSettings returns the command for a step that the guides describe in words: saving redis.md's settings.
+func saveRedisSettings(t *testing.T) string {
+	t.Helper()
+	settings := fixture.CodeBlocks(t, guideSection(t, "redis.md", "Setting it up"), "")[0]
+	return "cat > settings.conf <<'END'\n" + settings + "END\n"
+}
+
 // manualSteps holds replacement pairs for strings.NewReplacer. Most add a step that a reader would take without being
 // told, like waiting for a server to start.
 var manualSteps = []string{
@@ -76,7 +83,7 @@ func TestProduction_ManualWalkthrough(t *testing.T) {
 	cases := harness.Together(t)
 	defer cases.Wait()
 
-	path := strings.Join(fixture.CodeBlocks(t, productionPage, "sh"), "")
+	path := saveRedisSettings(t) + strings.Join(fixture.CodeBlocks(t, productionPage, "sh"), "")
 	if !strings.HasSuffix(path, "\ngateway check --strict\n") {
 		t.Fatal("the page's commands don't end with gateway check --strict")
 	}

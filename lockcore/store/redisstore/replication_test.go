@@ -125,7 +125,7 @@ func TestDefaultConfirmation_StopsAnIsolatedPrimaryUntilTheWayOut(t *testing.T) 
 
 	advice := health.StoreUnavailable.Of(err)[0].Advice
 	_, wayOut, _ := strings.Cut(advice, "redis-cli ")
-	if manual, err := os.ReadFile("../../../docs/redis.md"); wayOut == "" || !strings.Contains(string(manual), wayOut) {
+	if manual, err := os.ReadFile("../../../docs/redis-failover.md"); wayOut == "" || !strings.Contains(string(manual), wayOut) {
 		t.Fatalf("the advice is %q, want a command that is also in the manual (error %v)", advice, err)
 	}
 	do(t, primary, strings.ReplaceAll(wayOut, "'", ""))

@@ -130,10 +130,10 @@ func TestSentinel_SingleDialSkipsFrozenSentinel(t *testing.T) {
 	must(t, s.client.Ping(t.Context()).Err())
 }
 
-// TestSentinel_UpgradeRecipeLosesNothing runs the commands from docs/redis.md under load, without recovery.
+// TestSentinel_UpgradeRecipeLosesNothing runs the commands from docs/redis-failover.md under load, without recovery.
 func TestSentinel_UpgradeRecipeLosesNothing(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../docs/redis.md")
+	page, err := os.ReadFile("../../../docs/redis-failover.md")
 	must(t, err)
 	servers := startSteadySentinels(t)
 	s := openAt(t, Config{URL: servers.URL(), Mode: Sentinel, Recovery: NoRecovery}, timeout, io.Discard)
