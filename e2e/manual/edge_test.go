@@ -11,7 +11,7 @@ import (
 func TestEdge_DocumentedPoliciesPassStrictCheck(t *testing.T) {
 	t.Parallel()
 	policies := fixture.CodeBlocks(t, "../../docs/edge.md", "yaml")
-	open := []string{"none", "/webhooks", "none", "GET /posts/*"}
+	open := []string{"/status", "/webhooks", "/docs", "GET /posts/*", "none"}
 	if len(policies) != len(open) {
 		t.Fatalf("the page has %d policies, want %d", len(policies), len(open))
 	}

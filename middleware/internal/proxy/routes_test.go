@@ -177,7 +177,7 @@ func TestRoutes_AllowlistExampleInManualWorks(t *testing.T) {
 		t.Fatal(err)
 	}
 	g := startGateway(t, startNamed(t, "api"))
-	g.setPolicy("%s", regexp.MustCompile("(?s)\n## Routes\n.*?```yaml\n(.*?)```").FindSubmatch(page)[1])
+	g.setPolicy("%s", regexp.MustCompile("(?s)\n### An allowlist\n.*?```yaml\n(.*?)```").FindSubmatch(page)[1])
 	anon := newCredential(t, auth.Grant{Kind: auth.Anon})
 	g.get("/webhooks/payments", "Authorization: Bearer theirs").want(t, "a webhook", "api /webhooks/payments")
 	g.get("/admin", "Authorization: Bearer "+anon).want(t, "the anon key", "403")
