@@ -24,15 +24,16 @@ package redisstore
 //  3. Nothing is excused that waiting would have confirmed. A probe waits at least as long as a lock operation does.
 //  4. The excuse ends as soon as a replica catches up. Probes follow each other without a pause, so one is always waiting.
 //     Replicas could otherwise catch up and be cut off between two probes, and would still seem to lag. If a probe hangs,
-//     the excuse expires when that probe is overdue, and only a punctual probe renews it. The streak survives a delay of
-//     up to maxStall, because an overloaded primary both stalls and has lagging replicas. If every stall cost another six
-//     seconds, holders would lose their locks.
+//     the excuse expires when that probe is overdue.
 //  5. A lag excuses only the primary that was probed, and only while its replicas respond. Each pipeline that skips its
-//     wait checks the replicas on its own connection, and fails if it finds silence or another replication ID. Such a
-//     check also suspends the excuse.
+//     wait checks the replicas on its own connection, and fails if it finds silence or another replication ID.
+//  6. A stall can't hide a partition. A probe that is overdue, or during which a client's check found silence, suspends
+//     the excuse until a later probe finds that a new report has arrived. The streak itself survives a delay of up to
+//     maxStall, because an overloaded primary both stalls and has lagging replicas. If every stall cost another six
+//     seconds, holders would lose their locks.
 //
 // One risk remains, and the manual lists it: a failover during a lag loses the newest leases, and a primary that is cut
-// off during one keeps granting locks until its replicas count as silent. A stall at that moment postpones this.
+// off during one keeps granting locks until its replicas count as silent.
 //
 // The evidence is kept in memory, because it holds only for this gateway's timeout and only while it's fresh. Each gateway
 // therefore needs its own six seconds, also after a restart. A client whose retries each reach another idle gateway would
@@ -87,6 +88,9 @@ type missStreak struct {
 	length time.Duration // the time that the misses took, without stalls
 	last   time.Time     // the end of the latest miss, or the start of the streak before its first miss
 	lag    lag           // zero until the streak is long enough
+
+	sawSilence   bool   // a check found no responding replicas during the current probe
+	staleReports string // the primary's count of reports just after the latest stall
 }
 
 // restart discards the misses so far.
@@ -100,6 +104,7 @@ func (m *missStreak) restartLocked() {
 	m.length = 0
 	m.last = time.Now()
 	m.lag = lag{}
+	m.sawSilence, m.staleReports = false, ""
 }
 
 // noteCheck restarts the streak if a check found another primary. If it found no responding replicas, the current probe
@@ -113,26 +118,33 @@ func (m *missStreak) noteCheck(state replicaState, id string) {
 	}
 	if state != confirming {
 		m.lag = lag{}
+		m.sawSilence = true
 	}
 	m.id = id
 }
 
-// addMiss records a probe that has just missed after waiting for waitLimit.
-func (m *missStreak) addMiss(waitLimit time.Duration) {
+// addMiss records a probe that has just missed after waiting for waitLimit, and that then read the given count of reports.
+func (m *missStreak) addMiss(waitLimit time.Duration, reports string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
 	took := time.Since(m.last)
-	if took > waitLimit+maxStall {
+	dueAfter := waitLimit + maxProbeDelay
+	hasStalled := took > dueAfter || m.sawSilence
+	if took > waitLimit+maxStall || (hasStalled && reports == "") { // without a count, only a new streak rules out a partition
 		m.restartLocked()
 		return
 	}
 
-	dueAfter := waitLimit + maxProbeDelay
 	isFirst := m.length == 0
 	m.length += min(took, dueAfter)
 	m.last = time.Now()
-	if !isFirst && took <= dueAfter && m.length >= lagAfter {
+	if hasStalled {
+		m.sawSilence, m.staleReports = false, reports
+	}
+
+	isStale := m.staleReports != "" && (reports == m.staleReports || reports == "")
+	if !isFirst && !isStale && m.length >= lagAfter {
 		m.lag = lag{id: m.id, expires: m.last.Add(dueAfter)}
 	}
 }
@@ -179,14 +191,14 @@ func (s *redisStore) startLagProbes(addr string) bool {
 
 	go func() {
 		defer r.isProbing.Store(false)
-		r.probeWhileMissed(log, waitLimit, func() *confirmation { return s.sendLagProbe(addr, waitLimit) })
+		r.probeWhileMissed(log, waitLimit, func() *lagProbe { return s.sendLagProbe(addr, waitLimit) })
 	}()
 	return true
 }
 
 // probeWhileMissed sends one probe after another until one isn't a miss. A lag may be over before anyone sees its warning
 // in the status, so it's logged too.
-func (r *replication) probeWhileMissed(log *slog.Logger, waitLimit time.Duration, send func() *confirmation) {
+func (r *replication) probeWhileMissed(log *slog.Logger, waitLimit time.Duration, send func() *lagProbe) {
 	r.misses.restart()
 	defer r.misses.restart()
 
@@ -196,7 +208,7 @@ func (r *replication) probeWhileMissed(log *slog.Logger, waitLimit time.Duration
 		if probe == nil {
 			return
 		}
-		r.update(probe)
+		r.update(&probe.confirmation)
 
 		// A wait that was cut short, as by CLIENT UNBLOCK, proves nothing. The margin allows for the server's clock.
 		hasWaited := time.Since(began) >= waitLimit*9/10
@@ -204,15 +216,24 @@ func (r *replication) probeWhileMissed(log *slog.Logger, waitLimit time.Duration
 			return
 		}
 
-		r.misses.addMiss(waitLimit)
+		r.misses.addMiss(waitLimit, probe.reports)
 		if r.isLagging() && r.loggedLag.OncePer(time.Minute) {
 			log.Warn(laggingWarning)
 		}
 	}
 }
 
+// lagProbe is the result of a probe.
+type lagProbe struct {
+	confirmation
+
+	// reports is the primary's line of statistics for REPLCONF, which changes whenever it reads a replica's report. It's
+	// empty if the provider hides it.
+	reports string
+}
+
 // sendLagProbe sends a probe to the primary at addr. It returns nil if the probe couldn't write.
-func (s *redisStore) sendLagProbe(addr string, waitLimit time.Duration) *confirmation {
+func (s *redisStore) sendLagProbe(addr string, waitLimit time.Duration) *lagProbe {
 	timeout := max(s.timeout, waitLimit+maxStall)
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
@@ -227,10 +248,11 @@ func (s *redisStore) sendLagProbe(addr string, waitLimit time.Duration) *confirm
 	// After a stall, Redis ends overdue waits before it reads the reports that arrived meanwhile. A second wait lets it read
 	// them. Otherwise the probe would overlook a confirmation, and the check would take the stall for silence.
 	lastWait := newWaitCommand(ctx, 1, time.Millisecond)
+	stats := redis.NewInfoCmd(ctx, "info", "commandstats")
 
 	// Send the bare commands, because sendConfirmed would take the wrapped ones for a redirected pipeline's and drop them.
 	pipe := check.server.WithTimeout(timeout).Pipeline()
-	for _, command := range []redis.Cmder{write.Cmd, wait.IntCmd, lastWait.IntCmd, check.Cmd} {
+	for _, command := range []redis.Cmder{write.Cmd, wait.IntCmd, lastWait.IntCmd, check.Cmd, stats} {
 		_ = pipe.Process(ctx, command) // only queues the command
 	}
 	_, _ = pipe.Exec(ctx) // each command has its own error
@@ -238,5 +260,8 @@ func (s *redisStore) sendLagProbe(addr string, waitLimit time.Duration) *confirm
 	if write.state() != confirming {
 		return nil
 	}
-	return &confirmation{wait: lastWait, replicas: check}
+	return &lagProbe{
+		confirmation: confirmation{wait: lastWait, replicas: check},
+		reports:      stats.Item("Commandstats", "cmdstat_replconf"),
+	}
 }

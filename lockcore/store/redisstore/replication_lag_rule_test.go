@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"slices"
+	"strconv"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -34,8 +35,10 @@ func TestLag_Rule(t *testing.T) {
 		check     string        // "confirming a", by default
 		fails     bool          // it couldn't write
 		meanwhile *confirmation // a client's pipeline that ends during the probe
+		noReport  bool          // no replica has reported since the previous probe
 	}
 	silence := replied(0, "silent a")
+	stall := probe{takes: 4 * time.Second}
 	misses := func(count int) []probe { return make([]probe, count) }
 	then := func(before int, p probe, after int) []probe {
 		return slices.Concat(misses(before), []probe{p}, misses(after))
@@ -46,6 +49,7 @@ func TestLag_Rule(t *testing.T) {
 		waitLimit time.Duration // one second, by default
 		probes    []probe
 		hangs     time.Duration // how long the next probe has been running when the test looks
+		noCount   bool          // the provider hides the count of reports
 		wantLag   bool
 		wantStop  bool // the last probe is the final one
 	}{
@@ -60,9 +64,15 @@ func TestLag_Rule(t *testing.T) {
 		{name: "another primary", probes: then(8, probe{check: "confirming b"}, 0)},
 		{name: "another primary in between", probes: then(4, probe{check: "confirming b"}, 4)},
 		{name: "a slow probe", probes: then(2, probe{takes: 2 * time.Second}, 2), wantLag: true},
-		{name: "a frozen primary reads old reports", probes: then(1, probe{takes: 4 * time.Second}, 2)},
-		{name: "a stall during a lag", probes: then(8, probe{takes: 4 * time.Second}, 0)},
-		{name: "a miss after a stall", probes: then(8, probe{takes: 4 * time.Second}, 1), wantLag: true},
+		{name: "a frozen primary reads old reports", probes: then(1, stall, 2)},
+		{name: "a stall during a lag", probes: then(8, stall, 0)},
+		{name: "a miss after a stall", probes: then(8, stall, 1), wantLag: true},
+		{name: "a stall hides a partition", probes: append(then(8, stall, 0), probe{noReport: true})},
+		{name: "a late report after a stall", probes: append(then(8, stall, 0), probe{noReport: true}, probe{}), wantLag: true},
+		{name: "a probe between two reports", probes: then(5, probe{noReport: true}, 0), wantLag: true},
+		{name: "no count of reports", noCount: true, probes: misses(6), wantLag: true},
+		{name: "five seconds after a stall without a count", noCount: true, probes: then(8, stall, 5)},
+		{name: "six seconds after a stall without a count", noCount: true, probes: then(8, stall, 6), wantLag: true},
 		{name: "a gap during a lag", probes: then(8, probe{takes: 5 * time.Second}, 5)},
 		{name: "six seconds after a gap", probes: then(8, probe{takes: 5 * time.Second}, 6), wantLag: true},
 		{name: "the next probe is waiting", probes: misses(6), hangs: time.Second, wantLag: true},
@@ -71,7 +81,8 @@ func TestLag_Rule(t *testing.T) {
 		{name: "two long waits", waitLimit: 7 * time.Second, probes: misses(2), wantLag: true},
 		{name: "a client's wait succeeds", probes: then(4, probe{meanwhile: replied(2, "confirming a")}, 1), wantLag: true},
 		{name: "a client's check and the probe find silence", probes: then(8, probe{meanwhile: silence, check: "silent a"}, 0), wantStop: true},
-		{name: "only a client's check finds silence", probes: then(8, probe{meanwhile: silence}, 0), wantLag: true},
+		{name: "only a client's check finds silence", probes: then(8, probe{meanwhile: silence}, 0)},
+		{name: "a report after a client's check found silence", probes: then(8, probe{meanwhile: silence}, 1), wantLag: true},
 		{name: "a client's check finds another primary", probes: then(8, probe{meanwhile: replied(0, "confirming b")}, 4)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -80,8 +91,8 @@ func TestLag_Rule(t *testing.T) {
 				r.update(replied(0, "confirming a")) // the miss that starts the probes
 				waitLimit := cmp.Or(c.waitLimit, time.Second)
 
-				left, isLag, stops := c.probes, false, true
-				r.probeWhileMissed(slog.New(slog.DiscardHandler), waitLimit, func() *confirmation {
+				left, reports, isLag, stops := c.probes, 0, false, true
+				r.probeWhileMissed(slog.New(slog.DiscardHandler), waitLimit, func() *lagProbe {
 					if len(left) == 0 {
 						time.Sleep(c.hangs)
 						isLag, stops = r.isLagging(), false
@@ -100,7 +111,15 @@ func TestLag_Rule(t *testing.T) {
 					if p.fails {
 						return nil
 					}
-					return replied(p.confirmed, cmp.Or(p.check, "confirming a"))
+
+					result := &lagProbe{confirmation: *replied(p.confirmed, cmp.Or(p.check, "confirming a"))}
+					if !p.noReport {
+						reports++
+					}
+					if !c.noCount {
+						result.reports = strconv.Itoa(reports)
+					}
+					return result
 				})
 
 				if isLag != c.wantLag || stops != c.wantStop || len(left) > 0 {

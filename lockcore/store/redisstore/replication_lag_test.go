@@ -167,7 +167,7 @@ func TestLaggingReplicas_ProbeMissesAcrossAStallOfThePrimary(t *testing.T) {
 	l := startShard(t, timeout)
 	l.pauseReplicas(t)
 
-	result := make(chan *confirmation, 1)
+	result := make(chan *lagProbe, 1)
 	go func() { result <- l.store.sendLagProbe("", 3*time.Second) }()
 	client := l.primary.Client(t)
 	testkit.Eventually(t, "the probe waits", func() bool { return waitingClient.MatchString(client.ClientList(t.Context()).Val()) })
@@ -183,6 +183,32 @@ func TestLaggingReplicas_ProbeMissesAcrossAStallOfThePrimary(t *testing.T) {
 	if state := probe.replicas.state(); !probe.isMissed() || state != confirming {
 		t.Errorf("probe across a stall: got %v and the state %q, want a miss and %q", probe.wait, state, confirming)
 	}
+}
+
+func TestLaggingReplicas_ProbeTellsNewReportsFromOldOnes(t *testing.T) {
+	t.Parallel()
+	l := startShard(t, timeout)
+	l.pauseReplicas(t)
+	reports := func() string {
+		if probe := l.store.sendLagProbe("", time.Millisecond); probe != nil {
+			return probe.reports
+		}
+		return ""
+	}
+
+	var first string
+	testkit.Eventually(t, "a probe counts the reports", func() bool {
+		first = reports()
+		return first != ""
+	})
+	testkit.Eventually(t, "a new report changes the count", func() bool {
+		next := reports()
+		return next != "" && next != first
+	})
+	testkit.Eventually(t, "a probe alone doesn't change the count", func() bool {
+		before, after := reports(), reports()
+		return before != "" && before == after
+	})
 }
 
 func TestLaggingReplicas_SilenceStopsAnIdleGateway(t *testing.T) {
