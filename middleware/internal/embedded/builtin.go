@@ -25,6 +25,7 @@ const (
 
 func (b builtin) servesFiles() bool     { return b == builtinStatic || b == builtinFilesystem }
 func (b builtin) storesResponses() bool { return b == builtinCache || b == builtinIdempotency }
+func (b builtin) mayCache() bool        { return b == builtinCache || b == builtinSkip }
 
 // fiberSource matches one of Fiber's source files, in the module cache or a vendor directory.
 var fiberSource = regexp.MustCompile(`gofiber/fiber/v2(?:@[^/]+)?/(.+)$`)
@@ -94,6 +95,17 @@ func storesCalledBySkip() (found []builtin) {
 			return found
 		}
 	}
+}
+
+// isCalledByCache reports whether the innermost skip middleware on the call stack has called Fiber's cache.
+func isCalledByCache() bool {
+	var callers [32]uintptr // only the gateway's wrappers and Fiber's router lie in between
+	for _, pc := range callers[:runtime.Callers(0, callers[:])] {
+		if kind := builtinAt(pc); kind.mayCache() {
+			return kind == builtinCache
+		}
+	}
+	return false
 }
 
 // builtinsByPC caches the results of builtinAt. It holds at most one entry for each call site in the program.

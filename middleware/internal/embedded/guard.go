@@ -50,9 +50,11 @@ func (p *checkpoint) handleAsGuard(host *fiber.Ctx) error {
 		return &guardIdentityError{p}
 	}
 
-	if hazard := p.shared.apps.layoutOf(host.App()).hazardForGuard(host); hazard != nil {
+	l := p.shared.apps.layoutOf(host.App())
+	if hazard := l.hazardForGuard(host); hazard != nil {
 		return p.reject(host, hazard.report(p.log()))
 	}
+	l.isolateAfterGuard(host)
 	return reportAfter(host, false, p.passOn)
 }
 

@@ -205,11 +205,9 @@ func (s *responseStore) handlesMethod(host *fiber.Ctx) bool {
 		return true
 	}
 
-	// The cache can be configured for other methods. If it isn't, it says so in a header whose name is configurable too.
-	for _, value := range host.Response().Header.All() {
-		if string(value) == "unreachable" {
-			return false
-		}
+	// The cache can be configured for other methods. If it isn't, it says so in a header.
+	if hasHeaderValue(&host.Response().Header, "unreachable") {
+		return false
 	}
 	return !strings.Contains(host.Get(fiber.HeaderCacheControl), "no-store") // the cache ignores such requests
 }

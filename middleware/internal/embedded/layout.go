@@ -17,6 +17,8 @@ type layout struct {
 
 	unsafeCookies *hazard                     // nil unless the host uses Fiber's encryptcookie
 	atRisk        map[*fiber.Route]*hostRoute // only the routes with stores or openFiles
+
+	isolatedAfter sync.Map // the positions of the guards that isolateAfterGuard has handled
 }
 
 // hostRoute is one of the host's routes for one method.

@@ -118,13 +118,16 @@ func lastAtRoot(routes []*fiber.Route, kind handlerKind) (route, handler int) {
 }
 
 // replacement is a handler that the gateway has substituted for one of the host's.
-type replacement struct{ original, wrapped fiber.Handler }
+type replacement struct {
+	original, wrapped fiber.Handler
+	isolates          bool // true if isolate created it
+}
 
 func replace(original, wrapped fiber.Handler) fiber.Handler {
 	return (&replacement{original: original, wrapped: wrapped}).handle
 }
 
-// handle calls the wrapped handler. Without a request, it only identifies itself; see originalOf.
+// handle calls the wrapped handler. Without a request, it only identifies itself; see replacementOf.
 func (r *replacement) handle(host *fiber.Ctx) error {
 	if host == nil {
 		return &replacementIdentityError{r}
@@ -137,11 +140,19 @@ type replacementIdentityError struct{ *replacement }
 
 func (*replacementIdentityError) Error() string { return "a handler was called without a request" }
 
+// replacementOf returns the replacement that a handler belongs to, or nil for any other handler.
+func replacementOf(handler fiber.Handler) *replacement {
+	if codeOf(handler) != codeOf(new(replacement).handle) {
+		return nil
+	}
+	identity, _ := errors.AsType[*replacementIdentityError](handler(nil))
+	return identity.replacement
+}
+
 // originalOf returns a handler as the host added it.
 func originalOf(handler fiber.Handler) fiber.Handler {
-	for codeOf(handler) == codeOf(new(replacement).handle) {
-		identity, _ := errors.AsType[*replacementIdentityError](handler(nil))
-		handler = identity.original
+	if r := replacementOf(handler); r != nil {
+		return originalOf(r.original)
 	}
 	return handler
 }
@@ -193,6 +204,10 @@ func (w *wrapper) wrapNew(l *layout) {
 
 // wrap returns the replacement for a handler of r. guards are those of earlier routes.
 func (w *wrapper) wrap(handler fiber.Handler, r *hostRoute, guards []*prefixGuard) fiber.Handler {
+	if len(r.stores) > 0 && !isIsolated(handler) {
+		handler = isolate(handler)
+	}
+
 	wrapped := requireGuards(w.check.checkReading(handler, r), guards)
 	if w.outer != nil {
 		wrapped = w.outer(wrapped)
