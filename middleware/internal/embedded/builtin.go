@@ -1,7 +1,8 @@
 package embedded
 
 import (
-	"regexp"
+	"path"
+	"reflect"
 	"runtime"
 	"strings"
 	"sync"
@@ -27,8 +28,18 @@ func (b builtin) servesFiles() bool     { return b == builtinStatic || b == buil
 func (b builtin) storesResponses() bool { return b == builtinCache || b == builtinIdempotency }
 func (b builtin) mayCache() bool        { return b == builtinCache || b == builtinSkip }
 
-// fiberSource matches one of Fiber's source files, in the module cache or a vendor directory.
-var fiberSource = regexp.MustCompile(`gofiber/fiber/v2(?:@[^/]+)?/(.+)$`)
+// fiberDir is the directory that Fiber was compiled from. With a replace directive, it can have any name.
+var fiberDir = func() string {
+	file, _ := definitionOf(reflect.ValueOf(fiber.New).Pointer())
+	return path.Dir(file)
+}()
+
+// definitionOf returns the file and full name of the function at an address.
+func definitionOf(address uintptr) (file, function string) {
+	code := runtime.FuncForPC(address)
+	file, _ = code.FileLine(code.Entry())
+	return file, code.Name()
+}
 
 // builtinOf recognizes a handler by the file that defines it. Unlike its name, that doesn't depend on inlining, and the
 // gateway doesn't have to link the package. It can't see through wrappers.
@@ -37,20 +48,17 @@ func builtinOf(handler fiber.Handler) builtin {
 	if handler == nil { // Fiber accepts that, as long as no request reaches it
 		return builtinNone
 	}
-
-	code := runtime.FuncForPC(codeOf(handler))
-	file, _ := code.FileLine(code.Entry())
-	return builtinDefinedIn(file, code.Name())
+	return builtinDefinedIn(definitionOf(codeOf(handler)))
 }
 
 // builtinDefinedIn returns the builtin that a function belongs to, given the function's file and full name.
 func builtinDefinedIn(file, function string) builtin {
-	match := fiberSource.FindStringSubmatch(file)
-	if match == nil {
+	name, isFibers := strings.CutPrefix(file, fiberDir+"/")
+	if !isFibers {
 		return builtinNone
 	}
 
-	switch match[1] {
+	switch name {
 	case "router.go":
 		return builtinStatic
 	case "middleware/filesystem/filesystem.go":
