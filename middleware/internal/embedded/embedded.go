@@ -47,8 +47,8 @@ type hostState struct {
 
 	bodyLimits []int64 // the distinct BodyLimit settings of the hosts; guarded by reloading
 
-	hasGuard       atomic.Bool // true once a guard has been created, wherever the host puts it
-	apps           appWatchers
+	hasGuard       atomic.Bool   // true once a guard has been created, wherever the host puts it
+	apps           sync.Map      // an *appWatcher for each *fiber.App
 	onFirstRequest func()        // may be nil
 	rewriteWarning wait.LastTime // throttles warnAboutRewrite
 }
@@ -57,15 +57,7 @@ type hostState struct {
 func New(observer server.Observer, locks lockapi.Locks, settings configs.Settings) Handlers {
 	shared := &hostState{settings: settings, spool: spool.New(os.TempDir(), spool.MaxFiles(clientconn.UpstreamLimit(false)))}
 	shared.streams.open = map[*hostStream]struct{}{}
-
-	e := Handlers{Observer: observer, Locks: locks, shared: shared}
-	shared.apps.newOnChange = func(app *fiber.App) func(*layout) {
-		if shared.onFirstRequest != nil {
-			shared.onFirstRequest()
-		}
-		return func(l *layout) { e.warnAboutSetup(app, l) }
-	}
-	return e
+	return Handlers{Observer: observer, Locks: locks, shared: shared}
 }
 
 // OnFirstRequest sets a function to call when a request comes from an app that the handlers haven't seen yet.
@@ -84,7 +76,6 @@ type endpoints struct {
 	router    fasthttp.RequestHandler
 	proxies   hostProxies
 	check     *checkpoint // only refuses requests, as a guard would
-	wrapped   appWatchers // the apps that have this handler at their root
 	warnGuard sync.Once
 }
 
@@ -94,17 +85,15 @@ func (e Handlers) newEndpoints() *endpoints {
 	router.Handler() // builds the routing tree
 
 	check := &checkpoint{Handlers: e, guard: &policy.Route{Auth: configs.ProxyAuthRequired}}
-	own := &endpoints{Handlers: e, router: e.Observer.RecoverPanic(server.AllowAnyMethod(router)), check: check}
-	own.wrapped.newOnChange = func(app *fiber.App) func(*layout) {
-		return (&wrapper{app: app, after: kindHandler, check: check}).wrapNew
-	}
-	return own
+	return &endpoints{Handlers: e, router: e.Observer.RecoverPanic(server.AllowAnyMethod(router)), check: check}
 }
 
 func (e *endpoints) handle(host *fiber.Ctx) error {
 	var l *layout // nil below the root
 	if isRoot(host.Route()) {
-		l = e.wrapped.layoutOf(host.App())
+		w := e.watcherOf(host.App())
+		w.wrapsAfterHandler.Do(func() { w.addWrapper(&wrapper{app: w.app, after: kindHandler, check: e.check}) })
+		l = w.layout()
 	}
 
 	if path := belowMount(host); e.Observer.IsOwn(path) {
@@ -140,7 +129,7 @@ func (e *endpoints) serve(host *fiber.Ctx, path []byte) error {
 	}
 	r.FramingErr = cmp.Or(r.FramingErr, inspectChunked(host.Request()))
 	shareBody(host, c) // must follow e.begin, which checks the framing headers that this call changes
-	if hazard := e.shared.apps.layoutOf(host.App()).hazardForEndpoints(host); hazard != nil {
+	if hazard := e.layoutForCheck(host.App()).hazardForEndpoints(host); hazard != nil {
 		request.WriteProblem(c, hazard.report(e.log()))
 	} else {
 		e.router(c)

@@ -50,7 +50,7 @@ func (p *checkpoint) handleAsGuard(host *fiber.Ctx) error {
 		return &guardIdentityError{p}
 	}
 
-	l := p.shared.apps.layoutOf(host.App())
+	l := p.layoutForCheck(host.App())
 	if hazard := l.hazardForGuard(host); hazard != nil {
 		return p.reject(host, hazard.report(p.log()))
 	}

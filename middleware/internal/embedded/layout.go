@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/gofiber/fiber/v2"
 )
@@ -18,7 +17,8 @@ type layout struct {
 	unsafeCookies *hazard                     // nil unless the host uses Fiber's encryptcookie
 	atRisk        map[*fiber.Route]*hostRoute // only the routes with stores or openFiles
 
-	isolatedAfter sync.Map // the positions of the guards that isolateAfterGuard has handled
+	warned        sync.Once // calls warnAboutSetup
+	isolatedAfter sync.Map  // the positions of the guards that isolateAfterGuard has handled
 }
 
 // hostRoute is one of the host's routes for one method.
@@ -106,44 +106,6 @@ func (p pathPattern) matches(path string) bool {
 		return true
 	}
 	return p.isPrefix && fiber.RoutePatternMatch(path, strings.TrimRight(p.text, "/*")+"/*", config)
-}
-
-// appWatcher keeps the layout of one app current.
-type appWatcher struct {
-	app      *fiber.App
-	onChange func(*layout) // called with stackMu held, before any request sees the layout
-	current  atomic.Pointer[layout]
-}
-
-func (w *appWatcher) layout() *layout {
-	if l := w.current.Load(); l != nil && l.handlerCount == w.app.HandlersCount() {
-		return l
-	}
-
-	stackMu.Lock()
-	defer stackMu.Unlock()
-	if l := w.current.Load(); l != nil && l.handlerCount == w.app.HandlersCount() {
-		return l
-	}
-
-	l := newLayout(w.app)
-	w.onChange(l)
-	w.current.Store(l)
-	return l
-}
-
-// appWatchers holds an appWatcher for each app that a handler has been added to.
-type appWatchers struct {
-	apps        sync.Map
-	newOnChange func(*fiber.App) func(*layout)
-}
-
-func (w *appWatchers) layoutOf(app *fiber.App) *layout {
-	watcher, ok := w.apps.Load(app)
-	if !ok {
-		watcher, _ = w.apps.LoadOrStore(app, &appWatcher{app: app, onChange: w.newOnChange(app)})
-	}
-	return watcher.(*appWatcher).layout() //nolint:errcheck // the map has nothing else
 }
 
 // handlerIndexField is the index of the field in which Fiber tracks the running handler; nil if this version has none.

@@ -36,12 +36,11 @@ func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Rec
 		panic(err)
 	}
 
-	p := &protector{check: &checkpoint{Handlers: e, admitted: admitted}, own: e.newEndpoints()}
+	p := &protector{check: &checkpoint{Handlers: e, admitted: admitted}, own: e.newEndpoints(), watcher: e.watcherOf(app)}
 
 	// One middleware isn't enough. Later ones can change the path or method, and if an earlier one changes the path,
 	// Fiber may skip this one. So each later handler gets its own check, once all of them are known.
-	later := &wrapper{app: app, after: kindProtect, check: p.check, outer: p.checkBefore}
-	p.watcher = &appWatcher{app: app, onChange: later.wrapNew}
+	p.watcher.addWrapper(&wrapper{app: app, after: kindProtect, check: p.check, outer: p.checkBefore})
 	app.Hooks().OnListen(func(fiber.ListenData) error {
 		if cookies := p.watcher.layout().unsafeCookies; cookies != nil {
 			return cookies.asError() // Fiber panics with it
