@@ -39,7 +39,7 @@ func (b billReader) read(ctx context.Context, month string) (any, error) {
 	case <-time.After(maxBillWait):
 		return nil, errOtherBills
 	case <-ctx.Done():
-		return nil, errOtherBills
+		return nil, context.Cause(ctx)
 	}
 
 	bill, err := b.source.Bill(ctx, month)
