@@ -5,6 +5,11 @@ import (
 	"net/http"
 )
 
+// JWK and JWKOf let tests build key sets.
+type JWK = jsonWebKey
+
+var JWKOf = jwkOf
+
 // OpenKeyURLVia is like OpenKeyURL but uses the given transport, because synctest
 // can't advance its clock during real network I/O.
 func OpenKeyURLVia(transport http.RoundTripper, address string, log *slog.Logger) (*KeyURL, error) {

@@ -16,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/MicahParks/jwkset"
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/google/uuid"
 
@@ -159,25 +158,22 @@ var signers = sync.OnceValue(func() map[string]signer {
 })
 
 // jwk encodes a key for a key set.
-func jwk(tb testing.TB, key any, kid string, adjust ...func(*jwkset.JWKMarshal)) jwkset.JWKMarshal {
+func jwk(tb testing.TB, key any, kid string, adjust ...func(*auth.JWK)) auth.JWK {
 	tb.Helper()
-	described, err := jwkset.NewJWKFromKey(key, jwkset.JWKOptions{
-		Marshal:  jwkset.JWKMarshalOptions{Private: true},
-		Metadata: jwkset.JWKMetadataOptions{KID: kid},
-	})
+	m, err := auth.JWKOf(key)
 	if err != nil {
 		tb.Fatal(err)
 	}
-	m := described.Marshal()
+	m.ID = kid
 	for _, change := range adjust {
 		change(&m)
 	}
 	return m
 }
 
-func jwks(tb testing.TB, keys ...jwkset.JWKMarshal) []byte {
+func jwks(tb testing.TB, keys ...auth.JWK) []byte {
 	tb.Helper()
-	data, err := json.Marshal(jwkset.JWKSMarshal{Keys: keys})
+	data, err := json.Marshal(map[string]any{"keys": keys})
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -193,7 +189,7 @@ func signersSet(tb testing.TB) []byte { return setOf(tb, "HS256", "RS256", "ES25
 // setOf returns a key set for these algorithms, with key IDs of the form key-ALG.
 func setOf(tb testing.TB, algs ...string) []byte {
 	tb.Helper()
-	keys := make([]jwkset.JWKMarshal, 0, len(algs))
+	keys := make([]auth.JWK, 0, len(algs))
 	for _, alg := range algs {
 		keys = append(keys, jwk(tb, publicKey(alg), "key-"+alg))
 	}

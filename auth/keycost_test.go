@@ -9,8 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/MicahParks/jwkset"
 	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/project-locks/gateway/auth"
 )
 
 func newECSigner(algorithm string) signer {
@@ -51,7 +52,7 @@ func TestIssuers_LimitKeysTriedForTokenWithoutKeyID(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var last signer
-				keys := []jwkset.JWKMarshal{jwk(t, publicKey("RS256"), "other")} // another algorithm's key doesn't count
+				keys := []auth.JWK{jwk(t, publicKey("RS256"), "other")} // another algorithm's key doesn't count
 				for n := range c.keys {
 					last = newECSigner(c.algorithm)
 					id := ""

@@ -65,9 +65,10 @@ func (r keyring) get(name keyName) []jwt.VerificationKey {
 	return r[keyName{anyID, name.algorithm}]
 }
 
-// newKeyring returns the keys from the secrets and a key set. Its error lists every invalid key.
-func newKeyring(secrets [][]byte, jwks []byte) (keyring, error) {
-	r := keyring{}
+// newKeyring returns the keys from the secrets and a key set, and why any keys were ignored. Its error lists every
+// invalid key.
+func newKeyring(secrets [][]byte, jwks []byte) (r keyring, ignored []error, err error) {
+	r = keyring{}
 	var errs []error
 	for i, secret := range secrets {
 		if err := r.addSecret(keyName{algorithm: hs256}, secret); err != nil {
@@ -76,9 +77,11 @@ func newKeyring(secrets [][]byte, jwks []byte) (keyring, error) {
 	}
 
 	if jwks != nil {
-		errs = append(errs, r.addSet(jwks)...)
+		var invalid []error
+		ignored, invalid = r.addSet(jwks)
+		errs = append(errs, invalid...)
 	}
-	return r, errors.Join(errs...)
+	return r, ignored, errors.Join(errs...)
 }
 
 func (r keyring) addSecret(name keyName, secret []byte) error {
