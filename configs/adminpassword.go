@@ -37,8 +37,11 @@ func (v *validator) checkAdminPassword(s *Settings) {
 func (v *validator) checkAdminPasswordFile(s *Settings) {
 	const name = "GATEWAY_ADMIN_PASSWORD_FILE"
 	passwords := parseFile(v, name, s.AdminPasswordFile, func(file []byte) ([]string, error) {
-		v.warnings = append(v.warnings, password.Warnings(file)...)
-		return password.Parse(file)
+		passwords, err := password.Parse(file)
+		if err == nil {
+			v.warnings = append(v.warnings, password.Warnings(file)...)
+		}
+		return passwords, err
 	})
 	v.checkPasswordReuse(s, name, passwords)
 }

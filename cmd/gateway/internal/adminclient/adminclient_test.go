@@ -10,7 +10,7 @@ import (
 
 func TestURL_ChoosesThePassword(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "admin-password")
-	if err := os.WriteFile(file, []byte("from-file\nolder\n"), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte("from-file\nolder-password\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 

@@ -42,6 +42,21 @@ func TestStatus_ReportsInvalidFilesUntilFixed(t *testing.T) {
 	testkit.Eventually(t, "status passes with valid files", func() bool { return operator.Run(strings.Fields(status)...).Err == nil })
 }
 
+func TestStatus_ReportsANoteAddedToThePasswordFile(t *testing.T) {
+	t.Parallel()
+	const setting, password = "GATEWAY_ADMIN_PASSWORD_FILE", "4kP0qZb+Yw1mXo7RrT9aUc3LsE2dHf"
+	dir := t.TempDir()
+	g := clitest.StartGateway(t, clitest.WriteFiles(t, dir, map[string]string{setting: password}))
+	operator := clitest.Terminal{T: t, App: app, Environ: map[string]string{"GATEWAY_ADMIN_PASSWORD": password}}
+
+	clitest.WriteFiles(t, dir, map[string]string{setting: "Rotated in March\n" + password})
+	g.Reload()
+	testkit.Eventually(t, "status names the line", func() bool {
+		got := operator.Run("status", "--admin", g.AdminListener.Addr().String())
+		return got.Err != nil && strings.Contains(got.Stdout, setting+": line 1")
+	})
+}
+
 func TestStatus_ReportsAnIssuersKeyFileAsRefused(t *testing.T) {
 	t.Parallel()
 	const keys = `{"keys":[{"kty":"OKP","crv":"Ed25519","kid":"a","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}`
