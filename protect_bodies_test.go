@@ -92,31 +92,45 @@ func readResponse(t *testing.T, conn net.Conn) *http.Response {
 
 func TestStreamedUploads_HandlerNeverTakesAPartForTheWhole(t *testing.T) {
 	t.Parallel()
-	eachStreamingApp(t, "routes: {/buffered: {buffer_body: true}}", func(t *testing.T, s *site, app *fiber.App) {
-		reads := make(chan error, 2)
-		app.Post("/*", func(c *fiber.Ctx) error {
+	eachStreamingApp(t, "routes: {/streamed: {buffer_body: false}, /buffered: {buffer_body: true}}", func(t *testing.T, s *site, app *fiber.App) {
+		reads := make(chan error, 1)
+		app.All("/*", func(c *fiber.Ctx) error {
 			_, err := io.Copy(io.Discard, c.Context().RequestBodyStream())
 			reads <- err
 			return nil
 		})
 		s.url = serveApp(t, app)
-		key, part := s.Key(auth.Grant{}), strings.Repeat("x", 2*mib)
+		key, part, resumable := s.Key(auth.Grant{}), strings.Repeat("x", 2*mib), []string{"Upload-Offset", "0"}
 
-		s.sendPart("POST /streamed", key, part, false)
-		if err := testkit.Receive(t, reads, "the handler's read"); !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Errorf("reading 2 of 20 MiB: got %v, want io.ErrUnexpectedEOF", err)
-		}
-
-		s.sendPart("POST /buffered", key, part, false)
-		if len(reads) > 0 {
-			t.Error("2 of 20 MiB on a route with buffer_body: the handler ran, want it not to")
+		for _, c := range []struct {
+			line       string
+			headers    []string
+			isChunked  bool
+			isStreamed bool
+		}{
+			{line: "PUT /default"},
+			{line: "PUT /default", isChunked: true},
+			{line: "PUT /streamed", isStreamed: true},
+			{line: "PATCH /default", headers: resumable, isStreamed: true},
+			{line: "PATCH /buffered", headers: resumable},
+		} {
+			s.sendPart(c.line, key, part, c.isChunked, c.headers...)
+			if ran := len(reads) > 0; ran != c.isStreamed {
+				t.Errorf("2 of 20 MiB, %+v: the handler ran: got %t, want %t", c, ran, c.isStreamed)
+			}
+			if len(reads) == 0 {
+				continue
+			}
+			if err := <-reads; !errors.Is(err, io.ErrUnexpectedEOF) {
+				t.Errorf("reading 2 of 20 MiB, %+v: got %v, want io.ErrUnexpectedEOF", c, err)
+			}
 		}
 	})
 }
 
 func TestStreamedUploads_ReadTimeoutIsNotHiddenByBody(t *testing.T) {
 	t.Parallel()
-	eachStreamingApp(t, "{}", func(t *testing.T, s *site, app *fiber.App) {
+	eachStreamingApp(t, "routes: {/: {buffer_body: false}}", func(t *testing.T, s *site, app *fiber.App) {
 		app.Post("/", func(c *fiber.Ctx) error {
 			return errors.Join(c.Context().Conn().SetReadDeadline(time.Now()), c.Send(c.Body()))
 		})
@@ -131,7 +145,7 @@ func TestStreamedUploads_ReadTimeoutIsNotHiddenByBody(t *testing.T) {
 
 func TestStreamedUploads_TooLargeForTheDiskGetsAWarning(t *testing.T) {
 	t.Parallel()
-	eachStreamingApp(t, "routes: {/: {buffer_body: true}}", func(t *testing.T, s *site, app *fiber.App) {
+	eachStreamingApp(t, "{}", func(t *testing.T, s *site, app *fiber.App) {
 		app.Post("/", sendOK)
 		s.url = serveApp(t, app)
 
@@ -151,7 +165,7 @@ func TestStreamedUploads_TooLargeForTheDiskGetsAWarning(t *testing.T) {
 
 func TestStreamedUploads_CompleteBodiesArriveIntact(t *testing.T) {
 	t.Parallel()
-	eachStreamingApp(t, "routes: {/buffered: {buffer_body: true}}", func(t *testing.T, s *site, app *fiber.App) {
+	eachStreamingApp(t, "routes: {/streamed: {buffer_body: false}}", func(t *testing.T, s *site, app *fiber.App) {
 		app.Post("/*", func(c *fiber.Ctx) error { return c.Send(c.Body()) })
 		s.url = serveApp(t, app)
 
@@ -173,7 +187,7 @@ func TestStreamedUploads_CompleteBodiesArriveIntact(t *testing.T) {
 
 func TestStreamedUploads_BufferFailsOnceTheClientHasLeft(t *testing.T) {
 	t.Parallel()
-	const policy = "default: {concurrent_requests: 1}\nroutes: {/: {buffer_body: true}}"
+	const policy = "default: {concurrent_requests: 1}"
 	eachStreamingApp(t, policy, func(t *testing.T, s *site, app *fiber.App) {
 		resume, reads := make(chan struct{}), make(chan error, 1)
 		app.Get("/", sendOK)

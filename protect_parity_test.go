@@ -33,7 +33,7 @@ routes:
   /office: {allowed_ips: [192.0.2.1]}
   /keyed: {key_header: X-Api-Key}
   /small: {max_body: 10B}
-  /buffered: {buffer_body: true, cost: 3}
+  /buffered: {cost: 3}
   /streamed: {buffer_body: false, cost: 3}
   /once: {auth: required}
   /free: {billable: false}

@@ -191,7 +191,7 @@ func TestStreams_EndWithTheApp(t *testing.T) {
 
 func TestStreamedUploads_FollowTheRoute(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, "routes: {/small: {max_body: 100KiB}, /buffered: {buffer_body: true, max_body: 4MiB}, /report: {lock: report}}")
+	s := newSite(t, "routes: {/small: {buffer_body: false, max_body: 100KiB}, /buffered: {max_body: 4MiB}, /report: {buffer_body: false, lock: report}}")
 	app := newApp(fiber.Config{StreamRequestBody: true})
 	s.Protect(app)
 	reading := make(chan struct{}, 10)
@@ -244,7 +244,7 @@ func TestStreamedUploads_FollowTheRoute(t *testing.T) {
 
 func TestStreamedUploads_AreRecheckedAfterBuffering(t *testing.T) {
 	t.Parallel()
-	s, app := newSite(t, "routes: {/: {buffer_body: true}}"), newApp(fiber.Config{StreamRequestBody: true})
+	s, app := newSite(t, "{}"), newApp(fiber.Config{StreamRequestBody: true})
 	s.Protect(app)
 	app.Post("/", sendOK)
 	s.url = serveApp(t, app)

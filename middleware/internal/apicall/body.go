@@ -1,13 +1,17 @@
 package apicall
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"net/http"
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
+	"github.com/project-locks/gateway/internal/policy/routing"
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/transport/spool"
 	"github.com/project-locks/gateway/middleware/internal/request"
@@ -15,6 +19,20 @@ import (
 
 // ErrIncompleteBody refuses a request whose body ended early.
 var ErrIncompleteBody = request.Invalid("The request body was incomplete.")
+
+// BuffersBody reports whether the API gets a request only after its whole body has arrived.
+func BuffersBody(route *routing.Route, header *fasthttp.RequestHeader) bool {
+	return route.BuffersBodies(isResumable(header))
+}
+
+// isResumable reports whether the request appends to a resumable upload. The tus protocol lets clients that can't send
+// PATCH override the method instead.
+func isResumable(header *fasthttp.RequestHeader) bool {
+	if len(header.Peek("Upload-Offset")) == 0 {
+		return false
+	}
+	return header.IsPatch() || (header.IsPost() && bytes.EqualFold(header.Peek("X-HTTP-Method-Override"), []byte(fasthttp.MethodPatch)))
+}
 
 // BodyOwner returns the spool owner for the request's body. Anyone can get an anon key, so it counts as no credential.
 func BodyOwner(r *request.Record) spool.Owner {

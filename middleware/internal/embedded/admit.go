@@ -98,7 +98,7 @@ func (p *checkpoint) count(host *fiber.Ctx, g *guardedRequest, route policy.Rout
 		}
 	}
 
-	waitedForBody, err := g.receiveBody(&route)
+	waitedForBody, err := g.receiveBody(host, &route)
 	if err != nil {
 		return err
 	}

@@ -15,10 +15,11 @@ import (
 	"github.com/project-locks/gateway/internal/transport/spool"
 	"github.com/project-locks/gateway/middleware/internal/admission"
 	"github.com/project-locks/gateway/middleware/internal/apicall"
+	"github.com/project-locks/gateway/middleware/internal/request"
 )
 
-// Fiber reads a request's whole body before any handler runs, unless the host sets StreamRequestBody. A host that does
-// so wants a stream, so its bodies are buffered only on routes that set buffer_body.
+// Fiber reads a request's whole body before any handler runs, unless the host sets StreamRequestBody. The gateway then
+// buffers bodies as the proxy does, because Fiber's Body and FormValue hide an interrupted upload from the handlers.
 
 // bodySize returns the size of a request's body, or a negative number if that isn't known yet.
 func bodySize(request *fasthttp.Request) int64 {
@@ -33,14 +34,21 @@ func isArriving(request *fasthttp.Request) bool {
 	return request.IsBodyStream() && request.Header.ContentLength() != 0
 }
 
-// receiveBody applies the route's max_body to a body that has arrived. If the route sets buffer_body, it first waits
-// for a streamed body and replaces it with a copy in the spool.
-func (g *guardedRequest) receiveBody(route *policy.Route) (waited bool, err error) {
-	request := &g.host.Request
-	if !isArriving(request) || !route.BufferBody.Value || g.body != nil {
+// isPrefetched reports whether fasthttp read a whole streamed body before it called the host's handlers.
+func isPrefetched(host *fiber.Ctx) bool {
+	length := host.Request().Header.ContentLength()
+	return length >= 0 && length <= min(request.SmallBody, host.App().Server().MaxRequestBodySize)
+}
+
+// receiveBody applies the route's max_body to a body that has arrived. If the route buffers a streamed body, it first
+// waits for it and replaces it with a copy in the spool.
+func (g *guardedRequest) receiveBody(host *fiber.Ctx, route *policy.Route) (waited bool, err error) {
+	request := host.Request()
+	if !isArriving(request) || g.body != nil || !apicall.BuffersBody(g.route, &g.request.Request.Header) {
 		return false, admission.PermitBody(bodySize(request), route)
 	}
 
+	waited = !isPrefetched(host) // a prefetched body arrived before admission, so the checks needn't be repeated
 	began := time.Now()
 	owner, bodies := apicall.BodyOwner(g.record), g.first.shared.spool
 	buffer := bodies.NewBody(owner, nil)
@@ -51,16 +59,18 @@ func (g *guardedRequest) receiveBody(route *policy.Route) (waited bool, err erro
 	if err != nil {
 		g.request.SetConnectionClose() // the rest of the body is unread
 		if refusal := g.body.refusal(); refusal != nil {
-			return true, refusal
+			return waited, refusal
 		}
-		return true, apicall.BufferProblem(err, time.Since(began))
+		return waited, apicall.BufferProblem(err, time.Since(began))
 	}
 
 	buffered := &bufferedBody{body: buffer}
 	g.request.SetUserValue(buffered, buffered) // closes it along with the Record, even if the host never resets its request
 	request.SetBodyStream(io.NopCloser(buffered), int(buffer.Len()))
-	g.record.FencedAt = time.Time{} // force a new check, because the last one preceded the end of the body
-	return true, nil
+	if waited {
+		g.record.FencedAt = time.Time{} // force a new check, because the last one preceded the end of the body
+	}
+	return waited, nil
 }
 
 var errBodyDiscarded = errors.New("gateway: the rest of the request body was discarded, because its response has ended")

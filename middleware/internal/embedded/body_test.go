@@ -7,6 +7,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/gofiber/fiber/v2"
+	"github.com/valyala/fasthttp"
+
 	"github.com/project-locks/gateway/internal/transport/spool"
 )
 
@@ -27,6 +30,25 @@ func TestBufferedBody_ConcurrentCloseNeverLooksLikeTheEnd(t *testing.T) {
 
 		if isWhole := n == size && err == nil; !isWhole && !errors.Is(err, errBodyDiscarded) {
 			t.Fatalf("reading during Close: got %d bytes and %v, want all %d or errBodyDiscarded", n, err, size)
+		}
+	}
+}
+
+func TestIsPrefetched_OnlyWithinWhatFasthttpReadsAhead(t *testing.T) {
+	for _, c := range []struct {
+		bodyLimit, length int
+		want              bool
+	}{
+		{length: 8 << 10, want: true},
+		{length: 8<<10 + 1},
+		{length: -1},
+		{bodyLimit: 100, length: 100, want: true},
+		{bodyLimit: 100, length: 101},
+	} {
+		host := fiber.New(fiber.Config{StreamRequestBody: true, BodyLimit: c.bodyLimit}).AcquireCtx(&fasthttp.RequestCtx{})
+		host.Request().Header.SetContentLength(c.length)
+		if got := isPrefetched(host); got != c.want {
+			t.Errorf("a length of %d with BodyLimit %d: got %t, want %t", c.length, c.bodyLimit, got, c.want)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package proxy
 
 import (
-	"bytes"
 	"errors"
 	"io"
 	"time"
@@ -20,24 +19,10 @@ import (
 // body with that copy, and forwards the request like any other with a Content-Length. Many servers would otherwise
 // treat a chunked body as empty, or an interrupted one as complete.
 
-// buffers reports whether the request is forwarded only after its whole body has arrived.
-func (r *route) buffers(header *fasthttp.RequestHeader) bool {
-	return r.BuffersBodies(isResumable(header))
-}
-
-// isResumable reports whether the request appends to a resumable upload. The tus protocol lets clients that can't send
-// PATCH override the method instead.
-func isResumable(header *fasthttp.RequestHeader) bool {
-	if len(header.Peek("Upload-Offset")) == 0 {
-		return false
-	}
-	return header.IsPatch() || (header.IsPost() && bytes.EqualFold(header.Peek("X-HTTP-Method-Override"), []byte(fasthttp.MethodPatch)))
-}
-
 // checkBufferSpace refuses a request whose Content-Length can't be buffered, before its body is read or requested.
 func (p *Proxy) checkBufferSpace(c *fasthttp.RequestCtx, r *request.Record, route *route) error {
 	header := &c.Request.Header
-	if header.ContentLength() <= request.SmallBody || !route.buffers(header) {
+	if header.ContentLength() <= request.SmallBody || !apicall.BuffersBody(route.Route, header) {
 		return nil
 	}
 	return apicall.BufferProblem(p.spool.CheckLength(route.bodyOwner(r), int64(header.ContentLength())), 0)
@@ -57,7 +42,7 @@ func (r *route) bodyOwner(record *request.Record) spool.Owner {
 func (x *exchange) bufferBody() (err error) {
 	// A small body arrives before admission, unless the client waits for 100 Continue.
 	followsAdmission := x.kind == kindUpload || x.record.Continued
-	if !followsAdmission || !x.route.buffers(&x.client.Request.Header) {
+	if !followsAdmission || !apicall.BuffersBody(x.route.Route, &x.client.Request.Header) {
 		return nil
 	}
 
