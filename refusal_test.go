@@ -183,6 +183,64 @@ func TestErrorHandler_CannotAdmitARequest(t *testing.T) {
 	}
 }
 
+// assertFiberError is a common error handler that doesn't unwrap its error.
+func assertFiberError(c *fiber.Ctx, err error) error {
+	status := http.StatusInternalServerError
+	if known, ok := err.(*fiber.Error); ok { //nolint:errorlint // the mistake under test
+		status = known.Code
+	}
+	c.Set("X-Crashed", "yes")
+	return c.Status(status).SendString("crashed")
+}
+
+func TestErrorHandler_CannotTurnAClientErrorIntoAServerError(t *testing.T) {
+	t.Parallel()
+	parent := newApp(fiber.Config{})
+	parent.Mount("/shop", newApp(fiber.Config{ErrorHandler: assertFiberError}))
+	parent.Handler() // Fiber finds mounted apps only after it has started
+
+	for name, handler := range map[string]fiber.ErrorHandler{
+		"checked assertion":       assertFiberError,
+		"a mounted app's handler": parent.ErrorHandler,
+		"unchecked assertion": func(c *fiber.Ctx, err error) error {
+			c.Set("X-Crashed", "yes")
+			return c.SendStatus(err.(*fiber.Error).Code) //nolint:errcheck,errorlint // the mistake under test
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s, app := newRenderingSite(t, "", handler), newApp(fiber.Config{})
+			s.Protect(app)
+			s.url = serveApp(t, app)
+
+			for range 2 {
+				response := s.open("GET /shop/cart", "", nil)
+				body := readAll(t, response)
+				isGateways := strings.Contains(body, `"code":"unauthorized"`) && response.Header.Get("X-Crashed") == ""
+				if response.StatusCode != http.StatusUnauthorized || !isGateways {
+					t.Errorf("without a key: got %d %v %s, want only the gateway's 401", response.StatusCode, response.Header, body)
+				}
+			}
+
+			must(t, s.Close())
+			if got := s.log.Count("find the status with errors.As"); got != 1 {
+				t.Errorf("after two refusals: got the fix %d times in the log, want once: %s", got, s.log)
+			}
+		})
+	}
+}
+
+func TestErrorHandler_RendersAServerError(t *testing.T) {
+	t.Parallel()
+	s, app := newRenderingSite(t, "routes: {/: {auth: off, filters: [missing]}}", assertFiberError), newApp(fiber.Config{})
+	s.Protect(app)
+	s.url = serveApp(t, app)
+
+	if body := s.want(http.StatusInternalServerError, "GET /", ""); body != "crashed" {
+		t.Errorf("a refusal with status 500: got %q, want the handler's page", body)
+	}
+}
+
 func TestErrorHandler_WarnsThatServeIgnoresIt(t *testing.T) {
 	t.Parallel()
 	s := newRenderingSite(t, "", redirectToLogin)

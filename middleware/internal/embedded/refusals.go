@@ -3,7 +3,10 @@ package embedded
 import (
 	"errors"
 	"fmt"
+	"log/slog"
+	"runtime"
 	"runtime/debug"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,12 +34,16 @@ var ErrDeclined = errors.New("the refusal was returned unchanged")
 
 var errRestarted = errors.New("ErrorHandler can't restart the routing")
 
+// errUnrecognized is the fix for a handler that was written for Fiber's own errors, and takes a refusal for a crash.
+var errUnrecognized = errors.New("find the status with errors.As, because a type assertion like err.(*fiber.Error) doesn't match a *gateway.Refusal")
+
 // renderer runs a RenderFunc on a copy of the request, in an app without the host's handlers. On the host's own context, a
 // call to Next would run the handler that the gateway has just refused.
 type renderer struct {
 	render  RenderFunc
 	routers sync.Map      // a fasthttp.RequestHandler for each *fiber.App
 	warning wait.LastTime // throttles the log, because any client can cause a refusal
+	advice  sync.Once     // logs errUnrecognized, which every refusal would repeat
 }
 
 // RenderRefusals lets render write the refusals of all checkpoints. Call it before the first request.
@@ -65,9 +72,7 @@ func (g *guardedRequest) renderRefusal(host *fiber.Ctx, problem *request.Problem
 		RetryAfter: time.Duration(problem.RetryAfter) * time.Second,
 	})
 	if err != nil {
-		if !errors.Is(err, ErrDeclined) && r.warning.OncePer(time.Minute) {
-			g.first.log().Error("Config.ErrorHandler failed, so the gateway sent its own response", "request_id", g.record.RequestID, "error", err)
-		}
+		r.logFailure(g.first.log(), g.record.RequestID, err)
 		return false
 	}
 
@@ -78,11 +83,25 @@ func (g *guardedRequest) renderRefusal(host *fiber.Ctx, problem *request.Problem
 	return true
 }
 
+func (r *renderer) logFailure(log *slog.Logger, requestID string, err error) {
+	write := func() {
+		log.Error("Config.ErrorHandler failed, so the gateway sent its own response", "request_id", requestID, "error", err)
+	}
+
+	switch {
+	case errors.Is(err, ErrDeclined):
+	case errors.Is(err, errUnrecognized):
+		r.advice.Do(write)
+	case r.warning.OncePer(time.Minute):
+		write()
+	}
+}
+
 // run calls the RenderFunc and returns its response, with the body in memory.
 func (r *renderer) run(host *fiber.Ctx, refusal Refusal) (response *fasthttp.Response, err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = fmt.Errorf("panic: %v\n%s", value, debug.Stack())
+			err = panicError(value)
 		}
 	}()
 
@@ -92,8 +111,8 @@ func (r *renderer) run(host *fiber.Ctx, refusal Refusal) (response *fasthttp.Res
 	c.SetUserValue(renderingKey{}, call)
 	r.routerFor(host.App())(c)
 
-	if status := c.Response.StatusCode(); call.err == nil && status < fiber.StatusMultipleChoices {
-		call.err = fmt.Errorf("it responded with status %d, but a refusal needs 300 or higher", status)
+	if call.err == nil {
+		call.err = checkStatus(c.Response.StatusCode(), refusal.Status)
 	}
 	if call.err != nil {
 		c.Response.ResetBody() // closes a file or a stream
@@ -102,6 +121,26 @@ func (r *renderer) run(host *fiber.Ctx, refusal Refusal) (response *fasthttp.Res
 
 	c.Response.Body() // reads and closes a file or a stream
 	return &c.Response, nil
+}
+
+// checkStatus returns an error if a rendered status misrepresents the refusal's. A 5xx in place of a 4xx would make
+// clients retry a request that they must change.
+func checkStatus(rendered, refused int) error {
+	switch {
+	case rendered < fiber.StatusMultipleChoices:
+		return fmt.Errorf("it responded with status %d, but a refusal needs 300 or higher", rendered)
+	case rendered >= fiber.StatusInternalServerError && refused < fiber.StatusInternalServerError:
+		return fmt.Errorf("it turned a %d refusal into status %d; %w", refused, rendered, errUnrecognized)
+	}
+	return nil
+}
+
+// panicError describes a RenderFunc's panic. Call it from the deferred function, so that the stack shows the cause.
+func panicError(value any) error {
+	if failed, ok := value.(*runtime.TypeAssertionError); ok && strings.Contains(failed.Error(), "not *fiber.Error") {
+		return fmt.Errorf("panic: %w; %w\n%s", failed, errUnrecognized, debug.Stack())
+	}
+	return fmt.Errorf("panic: %v\n%s", value, debug.Stack())
 }
 
 // withoutBody returns a copy of a request that has neither its body nor its user values.
