@@ -153,7 +153,7 @@ func TestCache_KeepsStoredHeadersFromOtherCallers(t *testing.T) {
 	t.Parallel()
 	s := cacheSite(t, "{}", cache.Config{StoreResponseHeaders: true}, func(c *fiber.Ctx) error {
 		if c.Get("X-First") != "" {
-			c.Cookie(&fiber.Cookie{Name: "session", Value: "secret"}) //nolint:gosec // no browser reads it
+			c.Cookie(&fiber.Cookie{Name: "session", Value: "secret"})
 		}
 		c.Set("X-Head", uuid.NewString())
 		return sendUnique(c)
@@ -273,7 +273,7 @@ func TestCache_ReadsAStreamOnlyIfItIsStored(t *testing.T) {
 	s.wantPattern("abbcc", "GET /file", first, first, first, second, second)
 
 	events := s.open("GET /events", first, nil)
-	defer events.Body.Close()
+	must(t, events.Body.Close())
 	if events.ContentLength >= 0 {
 		t.Errorf("a stream that the cache excludes: got a buffered body of %d bytes, want a stream", events.ContentLength)
 	}
