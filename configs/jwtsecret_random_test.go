@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/credential/badsecret"
 )
 
 // inQuotes matches the only random secrets that are refused. None of openssl's alphabets has a quote.
@@ -77,7 +76,7 @@ func wantSignsKeys(t *testing.T, secret string) {
 	if got := textsOf(inFile); err != nil || slices.Index(got, secret) != 0 {
 		t.Fatalf("%q in a file: got secrets %q and error %v, want it accepted", secret, got, err)
 	}
-	if badsecret.IsGuessable(secret) {
+	if isGuessable(secret) {
 		t.Fatalf("%q counts as guessable, want it accepted as one of several secrets", secret)
 	}
 }

@@ -1,11 +1,9 @@
-// Package badsecret recognizes secrets that are configuration mistakes. A false match stops a gateway from
+// Package badsecret recognizes signing secrets that are configuration mistakes. A false match stops a gateway from
 // starting, so the checks would rather miss an unusual mistake than match a random secret.
 package badsecret
 
 import (
-	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/project-locks/gateway/internal/health"
 )
@@ -21,14 +19,6 @@ const (
 		"if it's a note, start it with #, and replace any keys that it signed; " +
 		"if it's a passphrase, follow docs/keys.md#replace-a-passphrase"
 )
-
-// IsGuessable reports whether text has spaces or hardly any distinct characters, unlike a generated secret. Such a line
-// may be a note without a comment marker, so it can't be one of a file's several secrets or passwords.
-func IsGuessable(text string) bool {
-	const minSymbols = 8 // 32 random hex digits have fewer once in 30 million times
-	symbols := slices.Compact(slices.Sorted(slices.Values([]rune(text))))
-	return len(symbols) < minSymbols || slices.ContainsFunc(symbols, unicode.IsSpace)
-}
 
 // Problems converts critical configuration warnings to problems and returns the remaining warnings separately.
 func Problems(warnings []string) (problems []health.Problem, others []string) {

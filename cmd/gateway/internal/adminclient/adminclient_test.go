@@ -36,3 +36,22 @@ func TestURL_ChoosesThePassword(t *testing.T) {
 		})
 	}
 }
+
+func TestURL_ReadsAFileThatOnlyARunningGatewayAccepts(t *testing.T) {
+	for _, test := range []struct{ name, file, want string }{
+		{name: "rotation from a passphrase", file: "open sesame\nnew-password\n", want: "new-password"},
+		{name: "note below the password", file: "new-password\nRotated in March\n", want: "new-password"},
+		{name: "rotation between passphrases", file: "open sesame\nopen barley\n", want: "open sesame"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			flags := Flags{PasswordFile: filepath.Join(t.TempDir(), "admin-password")}
+			if err := os.WriteFile(flags.PasswordFile, []byte(test.file), 0o600); err != nil {
+				t.Fatal(err)
+			}
+
+			if got, err := flags.findPassword(nil); got != test.want {
+				t.Errorf("reading %q: got the password %q and error %v, want %q", test.file, got, err, test.want)
+			}
+		})
+	}
+}
