@@ -21,22 +21,23 @@ func (v *validator) keepJoined(last keyVersion, data []byte, inFile []Secret) (s
 	missing := slices.DeleteFunc(slices.Clone(before), func(secret string) bool { return slices.Contains(texts, secret) })
 
 	joined = map[string]bool{}
+	var all []string
 	for _, line := range secretLines(input.Text(data)) {
-		position := slices.Index(texts, line.text) // -1 for a skipped line
 		wasIntact := slices.Contains(before, line.text) && !last.joined[line.text]
-		if position < 0 || wasIntact {
-			continue
-		}
 
-		if kept := leadingSecrets(line.text, missing); len(kept) > 0 {
-			// The first secret in the list signs keys. Insert the old secret before the joined line so that the signing
+		// Check skipped lines too, because the appended text may have started with a note or a comment.
+		if kept := leadingSecrets(line.text, missing); len(kept) > 0 && !wasIntact {
+			// The first secret in the list signs keys. Put the old secret before the joined line so that the signing
 			// secret doesn't change.
-			texts = slices.Insert(texts, position, kept...)
+			all = append(all, kept...)
 			joined[line.text] = true
 			v.warn(line.location(), badsecret.Joined)
 		}
+		if slices.Contains(texts, line.text) {
+			all = append(all, line.text)
+		}
 	}
-	return distinctSecrets(texts), joined
+	return distinctSecrets(all), joined
 }
 
 // leadingSecrets returns the secrets in missing that line starts with. A secret counts only if the rest of the line is

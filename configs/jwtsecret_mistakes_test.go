@@ -132,6 +132,8 @@ func TestFollowKeys_SurvivesMistakesInTheSecretFile(t *testing.T) {
 		"it was removed earlier":  {[]string{"A", "C", "AB"}, "AB", 0},
 		"added back, and removed": {[]string{"A", "AB", "A\nAB", "AB"}, "AB", 0},
 
+		"a comment is joined to a secret":  {[]string{"A", "A# N\nB", "A# N\nB\nC"}, "A B C", 2},
+		"a note is joined to the last one": {[]string{"A\nB", "A\nBN\nC"}, "A B C", 2},
 		"a note is skipped":                {[]string{"A", "N\nA"}, "A", 1},
 		"a note stays skipped":             {[]string{"A", "N\nA", "N\nA\nB"}, "A B", 1},
 		"a leaked secret goes with a note": {[]string{"A", "N\nn\nB"}, "B", 2},
