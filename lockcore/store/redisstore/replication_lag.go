@@ -19,21 +19,22 @@ package redisstore
 //  2. A partition can't pass for a lag. Replicas that are cut off count as responding for two seconds (RESPONDING in
 //     replicas.lua). A primary that was frozen reads their old reports as new, which adds the length of the freeze. So a
 //     probe's delay counts only up to maxProbeDelay, and lagAfter exceeds the sum. Later freezes add nothing, because no
-//     reports are left to read. With a long timeout, a single wait can hide a longer freeze, so a lag also takes at least
-//     two probes: the second one sees the silence.
+//     reports are left to read.
 //  3. Nothing is excused that waiting would have confirmed. A probe waits at least as long as a lock operation does.
 //  4. The excuse ends as soon as a replica catches up. Probes follow each other without a pause, so one is always waiting.
 //     Replicas could otherwise catch up and be cut off between two probes, and would still seem to lag. If a probe hangs,
 //     the excuse expires when that probe is overdue.
 //  5. A lag excuses only the primary that was probed, and only while its replicas respond. Each pipeline that skips its
 //     wait checks the replicas on its own connection, and fails if it finds silence or another replication ID.
-//  6. A stall can't hide a partition. A probe that is overdue, or during which a client's check found silence, suspends
+//  6. A long stall can't hide a partition. A probe that is overdue, or during which a client's check found silence, suspends
 //     the excuse until a later probe finds that a new report has arrived. The streak itself survives a delay of up to
 //     maxStall, because an overloaded primary both stalls and has lagging replicas. If every stall cost another six
-//     seconds, holders would lose their locks.
+//     seconds, holders would lose their locks. With a long timeout, a long stall fits within a punctual probe. Excused
+//     pipelines then wait for silenceShowsAfter, so that old reports can't mislead their own checks.
 //
 // One risk remains, and the manual lists it: a failover during a lag loses the newest leases, and a primary that is cut
-// off during one keeps granting locks until its replicas count as silent.
+// off during one keeps granting locks until its replicas count as silent. A stall that is too short to make a probe
+// overdue postpones this by its length.
 //
 // The evidence is kept in memory, because it holds only for this gateway's timeout and only while it's fresh. Each gateway
 // therefore needs its own six seconds, also after a restart. A client whose retries each reach another idle gateway would
@@ -65,6 +66,9 @@ const (
 	// maxStall is the longest delay of a probe that doesn't restart the streak. With the default timeout, such a
 	// probe ends before a failover does.
 	maxStall = 3 * time.Second
+
+	// silenceShowsAfter is how long after their last report replicas count as silent: RESPONDING, plus a margin.
+	silenceShowsAfter = 2100 * time.Millisecond
 )
 
 // lag is a finding that a primary's replicas are lagging. The zero value excuses nothing.
@@ -79,6 +83,16 @@ func (l lag) isFresh() bool { return time.Now().Before(l.expires) }
 func (l lag) excuses(check *replicaCheck) bool {
 	state, id := check.result()
 	return l.isFresh() && state == confirming && id == l.id
+}
+
+// newExcusedConfirmation returns the confirmation for a pipeline to the primary at addr during a lag.
+func (s *redisStore) newExcusedConfirmation(ctx context.Context, addr string, current lag) *confirmation {
+	c := &confirmation{lag: current, replicas: s.newReplicaCheck(ctx, addr)}
+	if s.waitLimit() > silenceShowsAfter { // see invariant 6
+		c.wait = newWaitCommand(ctx, 1, silenceShowsAfter)
+		c.lag.expires = current.expires.Add(silenceShowsAfter)
+	}
+	return c
 }
 
 // missStreak tracks the consecutive lag probes that a primary's replicas have missed.
@@ -136,7 +150,6 @@ func (m *missStreak) addMiss(waitLimit time.Duration, reports string) {
 		return
 	}
 
-	isFirst := m.length == 0
 	m.length += min(took, dueAfter)
 	m.last = time.Now()
 	if hasStalled {
@@ -144,7 +157,7 @@ func (m *missStreak) addMiss(waitLimit time.Duration, reports string) {
 	}
 
 	isStale := m.staleReports != "" && (reports == m.staleReports || reports == "")
-	if !isFirst && !isStale && m.length >= lagAfter {
+	if !isStale && m.length >= lagAfter {
 		m.lag = lag{id: m.id, expires: m.last.Add(dueAfter)}
 	}
 }

@@ -77,8 +77,7 @@ func TestLag_Rule(t *testing.T) {
 		{name: "six seconds after a gap", probes: then(8, probe{takes: 5 * time.Second}, 6), wantLag: true},
 		{name: "the next probe is waiting", probes: misses(6), hangs: time.Second, wantLag: true},
 		{name: "the next probe is overdue", probes: misses(6), hangs: 2 * time.Second},
-		{name: "one long wait can hide a freeze", waitLimit: 7 * time.Second, probes: misses(1)},
-		{name: "two long waits", waitLimit: 7 * time.Second, probes: misses(2), wantLag: true},
+		{name: "one long wait", waitLimit: 7 * time.Second, probes: misses(1), wantLag: true},
 		{name: "a client's wait succeeds", probes: then(4, probe{meanwhile: replied(2, "confirming a")}, 1), wantLag: true},
 		{name: "a client's check and the probe find silence", probes: then(8, probe{meanwhile: silence, check: "silent a"}, 0), wantStop: true},
 		{name: "only a client's check finds silence", probes: then(8, probe{meanwhile: silence}, 0)},
@@ -149,8 +148,8 @@ func TestLag_ExcusesOnlyPipelinesWhoseCheckAgrees(t *testing.T) {
 		{name: "the lag expires on the way", check: "confirming a", takes: time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := openAt(t, Config{URL: "redis://" + redistest.FreeAddr(t), Recovery: NoRecovery}, timeout, io.Discard) // never connects
-			s.releases.close()                                                                                         // a subscription would outlive the bubble
+			s := openAt(t, Config{URL: "redis://" + redistest.FreeAddr(t), Recovery: NoRecovery}, defaultTimeout, io.Discard) // never connects
+			s.releases.close()                                                                                                // a subscription would outlive the bubble
 
 			synctest.Test(t, func(t *testing.T) {
 				s.replicationAt("").misses.lag = lag{id: "a", expires: time.Now().Add(time.Second)}

@@ -185,6 +185,23 @@ func TestLaggingReplicas_ProbeMissesAcrossAStallOfThePrimary(t *testing.T) {
 	}
 }
 
+// With this timeout, a stall fits within one probe, and afterward the primary reads the replicas' last reports as new.
+func TestLaggingReplicas_LongTimeoutHidesNoPartition(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	l := startShard(t, 20*time.Second)
+	l.pauseReplicas(t)
+	l.untilRenewed(t, time.Second)
+
+	l.primary.Signal(t, syscall.SIGSTOP)
+	time.Sleep(1500 * time.Millisecond) // long enough for each replica to send a report
+	l.freezeReplicas(t)
+	time.Sleep(time.Second) // for the link to deliver them
+	l.primary.Signal(t, syscall.SIGCONT)
+
+	newWorker(uuid.New()).fails(t, l.store, lockcore.Acquire, errUnconfirmed)
+}
+
 func TestLaggingReplicas_ProbeTellsNewReportsFromOldOnes(t *testing.T) {
 	t.Parallel()
 	l := startShard(t, timeout)
