@@ -185,6 +185,48 @@ func TestStreamedUploads_CompleteBodiesArriveIntact(t *testing.T) {
 	})
 }
 
+func TestStreamedUploads_BufferingCountsAsTheAppsTime(t *testing.T) {
+	t.Parallel()
+	eachStreamingApp(t, "{}", func(t *testing.T, s *site, app *fiber.App) {
+		app.Post("/", sendOK)
+		s.url = serveApp(t, app)
+		const pause = 200 * time.Millisecond
+
+		part := strings.Repeat("x", 24*mib) // more than the sockets hold, so the gateway is reading before the pause begins
+		conn := s.sendRaw("POST /", s.Key(auth.Grant{}), part, "Content-Length", fmt.Sprint(len(part)+1))
+		time.Sleep(pause)
+		_, err := io.WriteString(conn, "x")
+		must(t, err)
+
+		event := s.events(readResponse(t, conn).Header.Get(headerRequestID))[0]
+		if event.UpstreamMS < float64(pause.Milliseconds()) {
+			t.Errorf("an upload that paused for %s: got upstream_ms %v, want it to include the pause", pause, event.UpstreamMS)
+		}
+	})
+}
+
+func TestStreamedUploads_EarlierMiddlewareMayReadTheBody(t *testing.T) {
+	t.Parallel()
+	s, app := newSite(t, "{}"), newApp(fiber.Config{StreamRequestBody: true})
+	app.Use(func(c *fiber.Ctx) error {
+		_, err := io.Copy(io.Discard, c.Context().RequestBodyStream())
+		return errors.Join(err, c.Next())
+	})
+	s.Protect(app)
+	app.Post("/", sendOK)
+	app.Post("/again", func(c *fiber.Ctx) error { return c.Send(c.Body()) })
+	s.url = serveApp(t, app)
+
+	for _, size := range []int{1, 2 * mib} {
+		for path, want := range map[string]int{"/": http.StatusOK, "/again": http.StatusBadRequest} {
+			response := s.open("POST "+path, s.Key(auth.Grant{}), strings.NewReader(strings.Repeat("x", size)))
+			if response.StatusCode != want {
+				t.Errorf("%d bytes to %s, which middleware has read: got status %d, want %d", size, path, response.StatusCode, want)
+			}
+		}
+	}
+}
+
 func TestStreamedUploads_BufferFailsOnceTheClientHasLeft(t *testing.T) {
 	t.Parallel()
 	const policy = "default: {concurrent_requests: 1}"

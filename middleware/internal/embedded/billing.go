@@ -27,7 +27,7 @@ func (g *guardedRequest) end() {
 	// Only now is it certain that no later checkpoint refuses the request.
 	wasHandled := !g.called.IsZero() && (g.record.Code == "" || g.isAborted)
 	if wasHandled {
-		g.record.SetTimes(0, max(1, g.returned.Sub(g.called)))
+		g.record.SetTimes(0, max(1, g.uploadTime+g.returned.Sub(g.called)))
 		g.record.MarkSent()
 	}
 

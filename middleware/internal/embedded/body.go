@@ -56,12 +56,18 @@ func (g *guardedRequest) receiveBody(host *fiber.Ctx, route *policy.Route) (wait
 	if err = bodies.CheckLength(owner, bodySize(request)); err == nil {
 		_, err = buffer.ReadFrom(g.body)
 	}
+	g.uploadTime = time.Since(began)
+
+	if g.body.wasReadEarlier(err) {
+		g.body = nil // watchBody takes over, so the request fails only if a handler reads the body again
+		return false, nil
+	}
 	if err != nil {
 		g.request.SetConnectionClose() // the rest of the body is unread
 		if refusal := g.body.refusal(); refusal != nil {
 			return waited, refusal
 		}
-		return waited, apicall.BufferProblem(err, time.Since(began))
+		return waited, apicall.BufferProblem(err, g.uploadTime)
 	}
 
 	buffered := &bufferedBody{body: buffer}
@@ -172,6 +178,12 @@ func (b *checkedBody) Read(p []byte) (int, error) {
 		b.failure.Store(&bodyFailure{forReader: err, forClient: readProblem(err)})
 	}
 	return n, err
+}
+
+// wasReadEarlier reports whether reading failed with err because the host's middleware had already consumed the body. An
+// interrupted body of a known length is never empty, because fasthttp waits for its first bytes before it calls a handler.
+func (b *checkedBody) wasReadEarlier(err error) bool {
+	return errors.Is(err, io.ErrUnexpectedEOF) && b.length > 0 && b.size == 0
 }
 
 // check returns an error if the route doesn't allow what has been read so far.

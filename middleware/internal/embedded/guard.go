@@ -149,6 +149,8 @@ type guardedRequest struct {
 	knownCost   pricing.Charge // see the cost method
 	isCostKnown bool
 
+	uploadTime time.Duration // how long buffering the body took; counts as the host's time, as an API's does in the proxy
+
 	refusedWith int // the status to audit for a refusal that the host rendered; otherwise 0
 
 	isCounted   bool      // true while Handlers.Close has to wait for the request
