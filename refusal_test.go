@@ -230,6 +230,20 @@ func TestErrorHandler_CannotTurnAClientErrorIntoAServerError(t *testing.T) {
 	}
 }
 
+func TestErrorHandler_LogStatesTheRuleForADeliberateServerError(t *testing.T) {
+	t.Parallel()
+	unavailable := func(c *fiber.Ctx, _ error) error { return c.SendStatus(http.StatusServiceUnavailable) }
+	s, app := newRenderingSite(t, "", unavailable), newApp(fiber.Config{})
+	s.Protect(app)
+	s.url = serveApp(t, app)
+
+	s.want(http.StatusUnauthorized, "GET /", "")
+	must(t, s.Close())
+	if s.log.Count("needs a status below 500") != 1 {
+		t.Errorf("after a 401 was rendered as 503: got the log %s, want it to say which statuses are allowed", s.log)
+	}
+}
+
 func TestErrorHandler_RendersAServerError(t *testing.T) {
 	t.Parallel()
 	s, app := newRenderingSite(t, "routes: {/: {auth: off, filters: [missing]}}", assertFiberError), newApp(fiber.Config{})

@@ -130,7 +130,7 @@ func checkStatus(rendered, refused int) error {
 	case rendered < fiber.StatusMultipleChoices:
 		return fmt.Errorf("it responded with status %d, but a refusal needs 300 or higher", rendered)
 	case rendered >= fiber.StatusInternalServerError && refused < fiber.StatusInternalServerError:
-		return fmt.Errorf("it turned a %d refusal into status %d; %w", refused, rendered, errUnrecognized)
+		return fmt.Errorf("it responded with status %d, but a %d refusal needs a status below 500; %w", rendered, refused, errUnrecognized)
 	}
 	return nil
 }
