@@ -118,7 +118,8 @@ func (m *missStreak) restartLocked() {
 	m.length = 0
 	m.last = time.Now()
 	m.lag = lag{}
-	m.sawSilence, m.staleReports = false, ""
+	m.sawSilence = false
+	m.staleReports = ""
 }
 
 // noteCheck restarts the streak if a check found another primary. If it found no responding replicas, the current probe
@@ -153,7 +154,8 @@ func (m *missStreak) addMiss(waitLimit time.Duration, reports string) {
 	m.length += min(took, dueAfter)
 	m.last = time.Now()
 	if hasStalled {
-		m.sawSilence, m.staleReports = false, reports
+		m.sawSilence = false
+		m.staleReports = reports
 	}
 
 	isStale := m.staleReports != "" && (reports == m.staleReports || reports == "")
