@@ -8,7 +8,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/admin/status"
+	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/audit/report"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/quota/usage"
@@ -69,6 +71,9 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 	data.Forwards = c.forwards()
 	data.addTraffic(byHour, hours, c.Start != nil)
 
+	if c.AuditForwarded() != configs.AuditAll { // the history, which covers all gateways, can't show a recovery
+		data.Failures.MayBeOngoing = c.MayBeFailing(auditlog.FailureSpan)
+	}
 	data.addNotices(current.Notices)
 	data.Fleet = Fleet{current.Fleet, c.Alone}
 
@@ -83,7 +88,7 @@ func (data *overviewData) addNotices(notices []health.Notice) {
 	data.Notices = notices
 	isReported := data.Failures.Sentence != "" || slices.ContainsFunc(notices, isAboutFailingAPI)
 	data.MayBeFailing = data.Failures.MayBeOngoing && !isReported
-	data.IsAPIFailing = isReported || data.MayBeFailing
+	data.IsAPIFailing = isReported || (data.MayBeFailing && data.Failures.Count != "")
 	if len(notices) > 0 && notices[0].Severity == health.Critical {
 		data.Critical = notices[0].Title
 	}

@@ -55,7 +55,8 @@ func (s Search) RecentFailures(ctx context.Context) (summary report.FailureSumma
 	isIncomplete := coverage.Incomplete(q, audit.Page{}) != "" || !coverage.ExpiredFor(q).IsZero()
 	summary = failures.Summary(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsSingleGateway: !coverage.Shared})
 
-	if summary.Sentence == "" { // only a few requests failed, so this takes only a few searches
+	hasSuccesses := s.Forwarded == configs.AuditAll
+	if hasSuccesses && summary.Sentence == "" { // only a few requests failed, so this takes only a few searches
 		summary.MayBeOngoing = !s.haveRecovered(ctx, failures.LatestByRoute())
 	}
 	return summary, nil

@@ -85,7 +85,8 @@ type FailureSummary struct {
 	Count    string // number of failed requests, like "148" or "at least 148"
 	Span     string // how far back the count goes, like "5 minutes"
 
-	// MayBeOngoing is true if a route has no recorded success since its last failure. It's set only if Sentence is empty.
+	// MayBeOngoing is true if a route has no recorded success since its last failure. It's set only if Sentence is empty
+	// and successes are audited.
 	MayBeOngoing bool
 }
 
