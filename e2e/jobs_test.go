@@ -93,6 +93,44 @@ func TestJobs_OverdueUntilTheNextSuccess(t *testing.T) {
 	})
 }
 
+// beginRun acquires the lock of a watched job, and returns the request that reports the run's success.
+func beginRun(c *harness.Client, owner uuid.UUID) harness.Request {
+	var body struct{ Job struct{ Now string } }
+	c.Do(harness.Acquire("job", owner, 60).With(fixture.JobHeader, fixture.WatchedJobStart)).Want(http.StatusCreated, "").Parse(&body)
+	time.Sleep(5 * time.Millisecond) // runs are told apart by their times, in milliseconds
+	return harness.Release("job", owner).With(fixture.JobHeader, "succeeded; period=60; started="+body.Job.Now)
+}
+
+func TestJobs_FreedRunFailsDespiteAnEarlierMark(t *testing.T) {
+	t.Parallel()
+	harness.EachStore(t, func(t *testing.T, g *harness.Gateway) {
+		project, skipper := uuid.New(), uuid.New()
+		c := g.Client(t, project)
+		c.Do(beginRun(c, uuid.New())).Want(http.StatusNoContent, "")
+
+		beginRun(c, skipper)
+		c.Do(harness.Release("job", skipper)).Want(http.StatusNoContent, "")
+		c.ForceRelease("job").Want(http.StatusNoContent, "") // it's already free
+		fixture.WantJob(t, g, project, "ok", "")
+
+		beginRun(c, uuid.New())
+		c.ForceRelease("job").Want(http.StatusNoContent, "")
+		fixture.WantJob(t, g, project, "failed", fixture.NoJobResult)
+	})
+}
+
+func TestJobs_FreedRunFailsDespiteAQuickStandby(t *testing.T) {
+	t.Parallel()
+	g, project := harness.Start(t, nil), uuid.New()
+	c := g.Client(t, project)
+	beginRun(c, uuid.New())
+	fixture.WantJob(t, g, project, "running", "")
+
+	c.ForceRelease("job").Want(http.StatusNoContent, "")
+	c.Do(beginRun(c, uuid.New())).Want(http.StatusNoContent, "")
+	fixture.WantJob(t, g, project, "ok", fixture.NoJobResult)
+}
+
 // startHangingJob starts a job that runs until finish is called, and then succeeds.
 func startHangingJob(t *testing.T, c *harness.Client, args ...string) (finish func()) {
 	t.Helper()

@@ -69,6 +69,9 @@ func (l Locks) reportJob(c *fasthttp.RequestCtx, project uuid.UUID, command lock
 	// A failed run doesn't write a mark, so its details come from the request headers.
 	news := jobs.News{Project: project, Name: command.Key, At: d.At, Overdue: r.Job.Overdue, ReleasedStart: d.Ended.AcquiredAt}
 	switch {
+	case command.Op == lockcore.ForceRelease:
+		l.reportFreed(news, d.Ended)
+		return
 	case r.Job.Event == jobFailed:
 		setRun(&news, r.Job.Worker, r.Job.Started, d.At.Add(-r.Job.Ago))
 		news.Failed = true
@@ -100,6 +103,20 @@ func (l Locks) reportJob(c *fasthttp.RequestCtx, project uuid.UUID, command lock
 	if l.Jobs != nil {
 		r.Job.Unwatched = !l.Jobs.Note(news)
 	}
+}
+
+// reportFreed tells the watcher that a force release ended a run without a result. A worker that skips a run releases
+// its own lease, so it never gets here. The watcher ignores locks that don't belong to a watched job.
+func (l Locks) reportFreed(news jobs.News, lease lockcore.Result) {
+	hadWorker := lease.Held() && !lease.Reserved() && !mark.Is(news.Name)
+	if l.Jobs == nil || !hadWorker {
+		return
+	}
+
+	setRun(&news, lease.Holder, lease.AcquiredAt, news.At)
+	news.Failed = true
+	news.Reason = jobs.ReasonNoResult
+	l.Jobs.Note(news)
 }
 
 // beginsRun reports whether a worker acquired a job's lock and is likely to run the job. If the worker had to wait for
