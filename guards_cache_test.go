@@ -6,18 +6,21 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/gofiber/fiber/v2/middleware/cache"
 	"github.com/gofiber/fiber/v2/middleware/cors"
+	"github.com/gofiber/fiber/v2/middleware/requestid"
 	"github.com/gofiber/fiber/v2/middleware/skip"
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/protocol"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // sendUnique sends a response that differs every time. The cache-control parameter sets Cache-Control.
@@ -276,5 +279,64 @@ func TestCache_ReadsAStreamOnlyIfItIsStored(t *testing.T) {
 	must(t, events.Body.Close())
 	if events.ContentLength >= 0 {
 		t.Errorf("a stream that the cache excludes: got a buffered body of %d bytes, want a stream", events.ContentLength)
+	}
+}
+
+// Unguarded requests run the same handlers, so wrapping them at the first guarded request would be a data race.
+func TestCache_IsWrappedBeforeServeAppServes(t *testing.T) {
+	t.Parallel()
+	storage := &mapStorage{}
+
+	for range 2 { // the second app finds the first one's entries
+		s, app := newSite(t, "{}"), newApp(fiber.Config{})
+		app.Use("/api", s.Guard())
+		app.Use(cache.New(cache.Config{Storage: storage, Expiration: time.Hour}), sendUnique)
+		stop, ended := s.startServeApp(app, listen(t))
+
+		first, second := s.twoCustomers()
+		s.wantPattern("aa", "GET /open", "", "")
+
+		unguarded := inBackground(func() error {
+			fetch(app, "/concurrent", "")
+			return nil
+		})
+		s.wantPattern("aab", "GET /api/me", first, first, second)
+		must(t, testkit.Receive(t, unguarded, "the unguarded request"))
+		s.wantPattern("aa", "GET /open", "", "") // by now, the entry has a mark
+
+		stop()
+		must(t, testkit.Receive(t, ended, "ServeApp to return"))
+	}
+}
+
+func TestCache_DoesNotMistakeAnEchoedHeaderForAHit(t *testing.T) {
+	t.Parallel()
+	s, app := newSite(t, "{}"), newApp(fiber.Config{})
+	var calls atomic.Int32
+	s.Protect(app)
+	app.Use(requestid.New())
+	app.Post("/orders", skip.New(func(c *fiber.Ctx) error {
+		calls.Add(1)
+		return c.SendString("ordered")
+	}, never))
+	s.url = serveApp(t, app)
+
+	s.want(http.StatusOK, "POST /orders", s.Key(auth.Grant{}), fiber.HeaderXRequestID, "hit")
+	if got := calls.Load(); got != 1 {
+		t.Errorf("a request with the id \"hit\": got %d calls of the handler, want 1", got)
+	}
+}
+
+func TestCache_KeepsThePlainTextTypeOfAHitWithoutABody(t *testing.T) {
+	t.Parallel()
+	s := cacheSite(t, "{}", cache.Config{}, func(c *fiber.Ctx) error {
+		c.Set(fiber.HeaderContentType, fiber.MIMETextPlainCharsetUTF8) // as SendFile does for HEAD
+		return nil
+	})
+	key := s.Key(auth.Grant{})
+
+	s.want(http.StatusOK, "HEAD /notes.txt", key)
+	if got := s.open("HEAD /notes.txt", key, nil).Header.Get("Content-Type"); got != fiber.MIMETextPlainCharsetUTF8 {
+		t.Errorf("HEAD again: got Content-Type %q, want %q", got, fiber.MIMETextPlainCharsetUTF8)
 	}
 }

@@ -43,6 +43,9 @@ func (p *RequestPath) Protect(app *fiber.App, admitted AdmittedFunc) {
 	p.embedded.Protect(app, admitted.withRecord)
 }
 
+// BeforeServing prepares an app's handlers for its guards. Call it after all routes are added.
+func (p *RequestPath) BeforeServing(app *fiber.App) { p.embedded.BeforeServing(app) }
+
 // GuardFor returns middleware that admits only callers that meet a requirement. If needs is nil, it admits any project
 // credential except an anon key.
 func (p *RequestPath) GuardFor(needs *policy.Requirement, admitted AdmittedFunc) fiber.Handler {

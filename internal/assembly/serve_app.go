@@ -16,6 +16,7 @@ func (g *Gateway) ServeApp(ctx context.Context, app *fiber.App, l net.Listener) 
 	}
 	host := g.stopWith(app)
 	g.storedNames.NoteServing()
+	g.requests.BeforeServing(app)
 
 	// Unlike Serve, leave the lock queues open, because the app's handlers may be waiting in them.
 	unhook := context.AfterFunc(ctx, func() {

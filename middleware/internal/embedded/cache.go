@@ -54,7 +54,7 @@ func perCaller(cache fiber.Handler, isUnconfirmed bool) fiber.Handler {
 		mark, err := call.run(host, cache)
 
 		hasResponded := err == nil && !call.wasPassedOn && positionOf(host) == start
-		isCache := !isUnconfirmed || mark != "" || hasHeaderValue(&response.Header, "hit")
+		isCache := !isUnconfirmed || mark != "" || reportsHit(&response.Header, &before.Header)
 		if !hasResponded || !isCache {
 			return err
 		}
@@ -73,6 +73,7 @@ func perCaller(cache fiber.Handler, isUnconfirmed bool) fiber.Handler {
 		}
 
 		restoreOwnHeaders(&response.Header, &before.Header)
+		response.Header.SetContentTypeBytes(response.Header.ContentType()) // the cache sends even the default type without a body
 		return nil
 	}
 }
@@ -215,6 +216,17 @@ func restoreOwnHeaders(hit, before *fasthttp.ResponseHeader) {
 			hit.Del(name)
 		}
 	}
+}
+
+// reportsHit reports whether a handler has set a header to "hit". Earlier headers don't count, because they may echo the
+// client's.
+func reportsHit(after, before *fasthttp.ResponseHeader) bool {
+	for name, value := range after.All() {
+		if string(value) == "hit" && string(before.PeekBytes(name)) != "hit" {
+			return true
+		}
+	}
+	return false
 }
 
 // hasHeaderValue reports whether any header has the given value. The name of the cache's status header is configurable.

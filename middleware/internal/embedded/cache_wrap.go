@@ -33,8 +33,28 @@ type position struct {
 
 func positionOf(host *fiber.Ctx) position { return position{host.Route(), handlerIndex(host)} }
 
+// BeforeServing isolates the caches of an app that has only guards, and the handlers after them. Otherwise the first
+// guarded request would change handlers that unguarded requests are reading.
+func (e Handlers) BeforeServing(app *fiber.App) {
+	if !e.shared.hasGuard.Load() {
+		return
+	}
+	app.Handler() // adds the routes of mounted apps
+
+	stackMu.Lock()
+	defer stackMu.Unlock()
+
+	for _, routes := range app.Stack() {
+		protect, _ := lastAtRoot(routes, kindProtect)
+		handler, _ := lastAtRoot(routes, kindHandler)
+		if protect < 0 && handler < 0 {
+			isolateFrom(routes, 0) // the host may have wrapped a guard, so any cache may follow one
+		}
+	}
+}
+
 // isolateAfterGuard isolates the caches that follow the running guard, and the handlers after them. It changes nothing
-// behind Protect or a root Handler, whose wrapper has done that already.
+// after BeforeServing, or behind Protect or a root Handler, whose wrapper has done that already.
 func (l *layout) isolateAfterGuard(host *fiber.Ctx) {
 	if len(l.atRisk) == 0 { // the app has no cache
 		return
@@ -48,23 +68,26 @@ func (l *layout) isolateAfterGuard(host *fiber.Ctx) {
 	defer stackMu.Unlock()
 	defer l.isolatedAfter.Store(guard, true)
 
-	routes := l.byMethod[guard.route.Method]
-	own := slices.IndexFunc(routes, func(r *hostRoute) bool { return r.route == guard.route })
-	if own < 0 {
-		return
+	for _, routes := range host.App().Stack() {
+		if own := slices.Index(routes, guard.route); own >= 0 {
+			isolateFrom(routes[own:], guard.index+1)
+		}
 	}
+}
 
+// isolateFrom isolates the first cache in routes and all handlers after it. It ignores the handlers of the first route
+// before index first. The caller must hold stackMu.
+func isolateFrom(routes []*fiber.Route, first int) {
 	var hasCache bool
-	for _, r := range routes[own:] {
-		for i, handler := range r.route.Handlers {
-			if r.route == guard.route && i <= guard.index {
-				continue
-			}
+	for _, route := range routes {
+		for i := first; i < len(route.Handlers); i++ {
+			handler := route.Handlers[i]
 			hasCache = hasCache || builtinOf(handler).mayCache()
 			if hasCache && kindOf(handler) == kindOther && !isIsolated(handler) {
-				publish(&r.route.Handlers[i], isolate(handler))
+				publish(&route.Handlers[i], isolate(handler))
 			}
 		}
+		first = 0
 	}
 }
 
