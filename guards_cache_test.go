@@ -327,6 +327,24 @@ func TestCache_DoesNotMistakeAnEchoedHeaderForAHit(t *testing.T) {
 	}
 }
 
+func TestCache_IsNotAssumedBehindAProxiedPost(t *testing.T) {
+	t.Parallel()
+	s, app := newSite(t, "{}"), newApp(fiber.Config{})
+	var calls atomic.Int32
+	s.Protect(app)
+	app.Post("/orders", skip.New(func(c *fiber.Ctx) error {
+		calls.Add(1)
+		c.Set("X-Cache", "hit") // as a proxy copies it from its upstream
+		return c.SendString("ordered")
+	}, never))
+	s.url = serveApp(t, app)
+
+	s.want(http.StatusOK, "POST /orders", s.Key(auth.Grant{}))
+	if got := calls.Load(); got != 1 {
+		t.Errorf("a POST whose response has X-Cache: hit: got %d calls of the handler, want 1", got)
+	}
+}
+
 func TestCache_KeepsThePlainTextTypeOfAHitWithoutABody(t *testing.T) {
 	t.Parallel()
 	s := cacheSite(t, "{}", cache.Config{}, func(c *fiber.Ctx) error {

@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
@@ -35,7 +36,7 @@ type cacheCallKey struct{}
 
 // cacheCall is one call of Fiber's cache, or of skip middleware that may wrap a cache.
 type cacheCall struct {
-	isUnconfirmed bool // true for skip middleware
+	isUnconfirmed bool // true for skip middleware, until a cache inside it calls the next handler
 	wasPassedOn   bool // true once the request has reached the next handler
 
 	isRefresh bool   // true if the gateway has replaced the request's Cache-Control
@@ -44,6 +45,8 @@ type cacheCall struct {
 
 // perCaller returns a handler that calls cache, and serves a hit only to the caller that the response was made for.
 func perCaller(cache fiber.Handler, isUnconfirmed bool) fiber.Handler {
+	var isConfirmed atomic.Bool // skip middleware has turned out to wrap a cache
+
 	return func(host *fiber.Ctx) error {
 		response, before := host.Response(), fasthttp.AcquireResponse()
 		defer fasthttp.ReleaseResponse(before)
@@ -52,9 +55,14 @@ func perCaller(cache fiber.Handler, isUnconfirmed bool) fiber.Handler {
 		start := positionOf(host)
 		call := &cacheCall{isUnconfirmed: isUnconfirmed}
 		mark, err := call.run(host, cache)
+		if isUnconfirmed && !call.isUnconfirmed {
+			isConfirmed.Store(true)
+		}
 
+		// Another handler can report a hit too, such as a proxy, and only a read is safe to repeat.
+		mayRepeat := isConfirmed.Load() || host.Context().IsGet() || host.Context().IsHead()
 		hasResponded := err == nil && !call.wasPassedOn && positionOf(host) == start
-		isCache := !isUnconfirmed || mark != "" || reportsHit(&response.Header, &before.Header)
+		isCache := !isUnconfirmed || mark != "" || (mayRepeat && reportsHit(&response.Header, &before.Header))
 		if !hasResponded || !isCache {
 			return err
 		}
@@ -126,6 +134,7 @@ func markForCache(next fiber.Handler) fiber.Handler {
 
 		err := next(host)
 		if err == nil && (!call.isUnconfirmed || isCalledByCache()) {
+			call.isUnconfirmed = false
 			call.addMark(host)
 		}
 		return err
