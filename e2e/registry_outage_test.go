@@ -120,7 +120,7 @@ func TestRegistry_DatabaseIsRestoredFromBackup(t *testing.T) {
 	// The manual's command restores in a single transaction.
 	cases.Run("as in the manual", func(t *testing.T) {
 		testRestore(t, func(_ *fixture.RegistryFleet, shell func(string)) {
-			shell(retryOnDeadlock(manualCommand(t, "backups.md", "pg_restore .* registry.dump")))
+			shell(retryOnDeadlock(backupCommand(t, "pg_restore .* registry.dump")))
 		})
 	})
 
@@ -160,7 +160,7 @@ func testRestore(t *testing.T, restore func(f *fixture.RegistryFleet, shell func
 	suspended := f.SignUp("suspended")
 	removed := f.SignUp("removed")
 	keepHolding(t, f, acme.Key)
-	shell(manualCommand(t, "backups.md", "pg_dump .* registry.dump"))
+	shell(backupCommand(t, "pg_dump .* registry.dump"))
 
 	f.Change(http.MethodDelete, revoked.KeyPath(), "")
 	f.Change(http.MethodPatch, fixture.RegistryPath(suspended.Project), `{"suspended":"fully"}`)
