@@ -68,6 +68,9 @@ func startCluster(t *testing.T, d *deployment) {
 	}
 	c := redistest.StartCluster(t, options...)
 	s := &shard{t: t, primary: c.Nodes[0], cluster: c}
+
+	// Replicas wait for failOver. This is an option because a replica that a fault restarts would forget CONFIG SET.
+	options = append(options, "--cluster-replica-no-failover", "yes")
 	for range 2 {
 		s.replicas = append(s.replicas, c.AddReplica(t, s.primary, options...))
 	}
@@ -75,9 +78,6 @@ func startCluster(t *testing.T, d *deployment) {
 		for _, node := range c.Nodes[1:] {
 			c.AddReplica(t, node, options...)
 		}
-	}
-	for _, replica := range c.Replicas {
-		s.do(replica, "config", "set", "cluster-replica-no-failover", "yes")
 	}
 	d.redis, d.settings["GATEWAY_STORE"], d.settings["GATEWAY_REDIS_MODE"] = s, c.URL(), "cluster"
 }
