@@ -106,6 +106,7 @@ func (c *Cluster) WaitUntilItServes(t testing.TB) {
 				return err
 			}
 
+			nodes = strings.ReplaceAll(nodes, ",nofailover", "") // an option, unlike the other flags with "fail"
 			replicas := len(c.Replicas)
 			all := len(c.Nodes) + replicas
 			isUp := strings.Contains(info, "cluster_state:ok\r") && strings.Contains(info, fmt.Sprintf("cluster_slots_ok:%d\r", slots))
