@@ -65,6 +65,7 @@ type replication struct {
 	forbidsWait atomic.Bool   // true if Redis refused the last WAIT command
 	isProbing   atomic.Bool   // true while the lag probes are running
 	misses      missStreak    // recent results of the lag probes
+	excused     wait.LastTime // time of the last pipeline that a lag excused
 	loggedLag   wait.LastTime // time of the last laggingWarning in the log
 }
 
@@ -168,6 +169,9 @@ func (r *replication) update(c *confirmation) {
 		if err := c.wait.Err(); err == nil || isForbidden(err) {
 			r.forbidsWait.Store(err != nil)
 		}
+	}
+	if c.isExcused && (c.wait == nil || c.isMissed()) { // a wait that ended early rules out no stall
+		r.excused.Note()
 	}
 	if c.replicas == nil {
 		return

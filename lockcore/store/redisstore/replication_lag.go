@@ -29,8 +29,9 @@ package redisstore
 //  6. A long stall can't hide a partition. A probe that is overdue, or during which a client's check found silence, suspends
 //     the excuse until a later probe finds that a new report has arrived. The streak itself survives a delay of up to
 //     maxStall, because an overloaded primary both stalls and has lagging replicas. If every stall cost another six
-//     seconds, holders would lose their locks. With a long timeout, a long stall fits within a punctual probe. Excused
-//     pipelines then wait for silenceShowsAfter, so that old reports can't mislead their own checks.
+//     seconds, holders would lose their locks.
+//  7. With a long timeout, a long stall fits within a punctual probe, so the pipelines rule it out themselves. Each must be
+//     punctual, and follow an excused one closely. Otherwise it first waits until old reports can't mislead its check.
 //
 // One risk remains, and the manual lists it: a failover during a lag loses the newest leases, and a primary that is cut
 // off during one keeps granting locks until its replicas count as silent. A stall that is too short to make a probe
@@ -88,9 +89,15 @@ func (l lag) excuses(check *replicaCheck) bool {
 // newExcusedConfirmation returns the confirmation for a pipeline to the primary at addr during a lag.
 func (s *redisStore) newExcusedConfirmation(ctx context.Context, addr string, current lag) *confirmation {
 	c := &confirmation{lag: current, replicas: s.newReplicaCheck(ctx, addr)}
-	if s.waitLimit() > silenceShowsAfter { // see invariant 6
+	if s.waitLimit() <= silenceShowsAfter {
+		return c
+	}
+
+	// The probes are too long to notice a stall; see invariant 7.
+	c.lag.expires = time.Now().Add(maxProbeDelay)
+	if !s.replicationAt(addr).excused.IsWithin(maxProbeDelay) {
 		c.wait = newWaitCommand(ctx, 1, silenceShowsAfter)
-		c.lag.expires = current.expires.Add(silenceShowsAfter)
+		c.lag.expires = c.lag.expires.Add(silenceShowsAfter)
 	}
 	return c
 }

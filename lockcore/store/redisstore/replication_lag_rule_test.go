@@ -132,6 +132,53 @@ func TestLag_Rule(t *testing.T) {
 	}
 }
 
+func TestLag_WithALongTimeoutWaitsOnlyAfterAGap(t *testing.T) {
+	t.Parallel()
+	s := openAt(t, Config{URL: "redis://" + redistest.FreeAddr(t), Recovery: NoRecovery}, 20*time.Second, io.Discard) // never connects
+	s.releases.close()                                                                                                // a subscription would outlive the bubble
+
+	synctest.Test(t, func(t *testing.T) {
+		known := s.replicationAt("")
+		known.isProbing.Store(true) // so that no real probe starts
+		known.misses.id = "a"
+		known.misses.lag = lag{id: "a", expires: time.Now().Add(time.Hour)}
+
+		for _, step := range []struct {
+			name      string
+			gap       time.Duration // since the previous pipeline
+			takes     time.Duration
+			confirmed int64
+			wantWait  bool
+			wantPass  bool
+		}{
+			{name: "a wait that succeeds because nothing was written", confirmed: 2, wantWait: true, wantPass: true},
+			{name: "the first full wait", takes: silenceShowsAfter, wantWait: true, wantPass: true},
+			{name: "steady traffic", gap: 900 * time.Millisecond, wantPass: true},
+			{name: "more steady traffic", gap: 900 * time.Millisecond, wantPass: true},
+			{name: "a stall", takes: 2 * time.Second},
+			{name: "a stall during the wait", takes: 4 * time.Second, wantWait: true},
+			{name: "after the stalls", takes: silenceShowsAfter, wantWait: true, wantPass: true},
+			{name: "after a gap", gap: 2 * time.Second, takes: silenceShowsAfter, wantWait: true, wantPass: true},
+		} {
+			time.Sleep(step.gap)
+			a := &attempt{Cmd: redis.NewCmd(t.Context(), "evalsha"), groupKey: groupKey{hasLockOps: true}}
+			must(t, nodeHook{store: s}.sendConfirmed(t.Context(), []redis.Cmder{a}, func(context.Context, []redis.Cmder) error {
+				time.Sleep(step.takes)
+				a.confirmation.replicas.SetVal("confirming a")
+				if a.confirmation.wait != nil {
+					a.confirmation.wait.SetVal(step.confirmed)
+				}
+				return nil
+			}))
+
+			waited, err := a.confirmation.wait != nil, a.confirmation.check()
+			if waited != step.wantWait || (err == nil) != step.wantPass {
+				t.Errorf("%s: got a wait %t and error %v, want a wait %t and success %t", step.name, waited, err, step.wantWait, step.wantPass)
+			}
+		}
+	})
+}
+
 func TestLag_ExcusesOnlyPipelinesWhoseCheckAgrees(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
