@@ -41,10 +41,11 @@ func (v *validator) keepJoined(last keyVersion, data []byte, inFile []Secret) (s
 }
 
 // leadingSecrets returns the secrets in missing that line starts with. A secret counts only if the rest of the line is
-// long enough to be another secret.
+// a comment, or is long enough to be another secret.
 func leadingSecrets(line string, missing []string) (leading []string) {
 	for _, secret := range missing {
-		if rest, begins := strings.CutPrefix(line, secret); begins && len(rest) >= auth.MinSecretBytes {
+		rest, begins := strings.CutPrefix(line, secret)
+		if begins && (len(rest) >= auth.MinSecretBytes || strings.HasPrefix(rest, "# ")) {
 			leading = append(leading, secret)
 		}
 	}

@@ -133,6 +133,7 @@ func TestFollowKeys_SurvivesMistakesInTheSecretFile(t *testing.T) {
 		"added back, and removed": {[]string{"A", "AB", "A\nAB", "AB"}, "AB", 0},
 
 		"a comment is joined to a secret":  {[]string{"A", "A# N\nB", "A# N\nB\nC"}, "A B C", 2},
+		"a short comment is joined":        {[]string{"A", "A# n\nB"}, "A B", 2},
 		"a note is joined to the last one": {[]string{"A\nB", "A\nBN\nC"}, "A B C", 2},
 		"a note is skipped":                {[]string{"A", "N\nA"}, "A", 1},
 		"a note stays skipped":             {[]string{"A", "N\nA", "N\nA\nB"}, "A B", 1},
