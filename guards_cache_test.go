@@ -358,3 +358,19 @@ func TestCache_KeepsThePlainTextTypeOfAHitWithoutABody(t *testing.T) {
 		t.Errorf("HEAD again: got Content-Type %q, want %q", got, fiber.MIMETextPlainCharsetUTF8)
 	}
 }
+
+func TestCache_InsideSkipKeepsAStreamedPostFromAnotherInstance(t *testing.T) {
+	t.Parallel()
+	storage := &mapStorage{}
+	for _, body := range []string{"for the first customer", "for the second customer"} {
+		s, app := newSite(t, "{}"), newApp(fiber.Config{})
+		s.Protect(app)
+		app.Use(skip.New(cache.New(cache.Config{Storage: storage, Methods: []string{fiber.MethodPost}}), never))
+		app.Post("/search", func(c *fiber.Ctx) error { return c.SendStream(strings.NewReader(body)) })
+		s.url = serveApp(t, app)
+
+		if got := readAll(t, s.open("POST /search", s.Key(auth.Grant{Project: uuid.New()}), nil)); got != body {
+			t.Errorf("POST /search: got %q, want %q", got, body)
+		}
+	}
+}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
-	"strings"
 	"sync/atomic"
 
 	"github.com/gofiber/fiber/v2"
@@ -147,10 +146,9 @@ func (c *cacheCall) addMark(host *fiber.Ctx) {
 	contentType := string(response.Header.ContentType())
 
 	// A stream may be endless, and excluded by the cache's Next. So read it only if the cache had an entry for the request.
+	// Until then, it gets a mark that names nobody.
 	if response.IsBodyStream() && !c.isRefresh {
-		if strings.Contains(contentType, markPrefix) { // an uploaded file's type could pass for a mark
-			response.Header.SetContentType(contentType + markPrefix)
-		}
+		response.Header.SetContentType(contentType + markPrefix)
 		return
 	}
 
