@@ -11,17 +11,18 @@ type lastFailures struct {
 	byRoute sync.Map // route name to *atomic.Int64: the Unix time of its last failure, or 0 after a success
 }
 
-func (l *lastFailures) note(route string, outcome Outcome) {
-	value, hasFailed := l.byRoute.Load(route)
-	if !hasFailed && outcome == Failed {
-		value, _ = l.byRoute.LoadOrStore(route, new(atomic.Int64))
+func (l *lastFailures) note(r *Request) {
+	value, hasFailed := l.byRoute.Load(r.Route)
+	if !hasFailed && r.ForRoute == Failed {
+		value, _ = l.byRoute.LoadOrStore(r.Route, new(atomic.Int64))
 	}
 
 	failedAt, _ := value.(*atomic.Int64)
+	isSuccess := r.ForRoute == Good && !r.IsErrorStatus
 	switch {
-	case outcome == Failed:
+	case r.ForRoute == Failed:
 		failedAt.Store(time.Now().Unix())
-	case outcome == Good && hasFailed && failedAt.Load() != 0: // most successes write nothing, so they don't contend
+	case isSuccess && hasFailed && failedAt.Load() != 0: // most successes write nothing, so they don't contend
 		failedAt.Store(0)
 	}
 }

@@ -16,6 +16,7 @@ func TestMayBeFailing_LastsUntilTheRouteSucceeds(t *testing.T) {
 	}{
 		"a success":                  {next: Request{ForRoute: Good}},
 		"a success on another route": {next: Request{Route: Guarded, ForRoute: Good}, want: true},
+		"the API's own 404":          {next: Request{ForRoute: Good, IsErrorStatus: true}, want: true},
 		"a client that disconnects":  {next: Request{ForRoute: Doubtful}, want: true},
 		"a short silence":            {wait: 4 * time.Minute, want: true},
 		"a long silence":             {wait: 6 * time.Minute},

@@ -96,6 +96,7 @@ func (r *Record) recordTraffic(header *fasthttp.RequestHeader, response traffic.
 	request := traffic.Request{
 		Project: info.project, IsPublic: r.hasAnonKey(), Route: r.Route, Cause: response,
 		HidesCustomer: info.isPreflight || info.IsByFindCredential,
+		IsErrorStatus: response.Status >= fasthttp.StatusBadRequest,
 	}
 	if r.IsGuarded {
 		request.Route = traffic.Guarded
