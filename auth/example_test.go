@@ -13,7 +13,7 @@ func Example() {
 	secret := []byte(strings.Repeat("example ", 4))
 	project := uuid.MustParse("6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11")
 
-	key, err := auth.Mint(secret, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_1"})
+	key, err := auth.Mint(secret, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_1", Permissions: []string{"locks.manage"}})
 	if err != nil {
 		fmt.Println(err)
 		return

@@ -10,11 +10,11 @@ import (
 	"github.com/google/uuid"
 )
 
-// Grant holds the claims of a new credential. An empty field omits the claim.
+// Grant holds the claims of a new credential. Most fields may be empty.
 type Grant struct {
 	Kind        Kind
 	Project     uuid.UUID // required, except for a platform token
-	Permissions []string  // nil omits the claim; an empty list grants nothing
+	Permissions []string  // nil grants nothing, and "*" everything but the registry API
 	KeyID       string
 	UserID      string
 	Issuer      string
@@ -66,6 +66,9 @@ func (g Grant) claims() *claims {
 			ExpiresAt: date{jwt.NumericDate{Time: g.ExpiresAt}},
 			IssuedAt:  date{jwt.NumericDate{Time: g.IssuedAt}},
 		},
+	}
+	if c.hasAllByDefault() {
+		c.Permissions = []string{}
 	}
 	if g.Audience != "" {
 		c.Audience = jwt.ClaimStrings{g.Audience}

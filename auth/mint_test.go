@@ -21,6 +21,10 @@ func TestMint_CredentialMatchesGrant(t *testing.T) {
 	}{
 		"service-role key": {
 			auth.Grant{Kind: auth.ServiceRole, Project: project}, "sk-ey",
+			auth.Principal{Kind: auth.ServiceRole, Project: project, Permissions: []string{}},
+		},
+		"service-role key for everything": {
+			auth.Grant{Kind: auth.ServiceRole, Project: project, Permissions: []string{"*"}}, "sk-ey",
 			auth.Principal{Kind: auth.ServiceRole, Project: project, Permissions: []string{"*"}},
 		},
 		"service-role key for locks": {
@@ -33,7 +37,7 @@ func TestMint_CredentialMatchesGrant(t *testing.T) {
 		},
 		"service-role key that expires": {
 			auth.Grant{Kind: auth.ServiceRole, Project: project, IssuedAt: now, ExpiresAt: anHour.Add(time.Millisecond)}, "sk-ey",
-			auth.Principal{Kind: auth.ServiceRole, Project: project, Permissions: []string{"*"}, ExpiresAt: anHour},
+			auth.Principal{Kind: auth.ServiceRole, Project: project, Permissions: []string{}, ExpiresAt: anHour},
 		},
 		"anon key": {
 			auth.Grant{Kind: auth.Anon, Project: project, KeyID: "key_2"}, "ak-ey",

@@ -65,7 +65,7 @@ func newDeployment(t *testing.T) *deployment {
 // newDeploymentOn returns a deployment with no gateways for the store at the given address.
 func newDeploymentOn(t *testing.T, store string, storeURL func(link *redistest.Proxy) string) *deployment {
 	secret := harness.NewSecret()
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 	return &deployment{t: t, key: key, secret: secret, store: store, storeURL: storeURL, client: oneShot}
 }

@@ -92,7 +92,7 @@ func runRound(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
 }
 
 func (r *round) mint(project uuid.UUID) string {
-	credential, err := auth.Mint([]byte(r.settings["GATEWAY_JWT_SECRET"]), auth.Grant{Kind: auth.ServiceRole, Project: project, IssuedAt: r.start})
+	credential, err := auth.Mint([]byte(r.settings["GATEWAY_JWT_SECRET"]), auth.Grant{Kind: auth.ServiceRole, Project: project, IssuedAt: r.start, Permissions: []string{"*"}})
 	must(r.t, err)
 	return credential
 }

@@ -42,7 +42,7 @@ func startGateways(t *testing.T, path string, l layout, settings []string) gatew
 	must(t, os.WriteFile(policy, []byte("default: {locks_per_minute: 1000000000, max_leases: 1000000}"), 0o600))
 	var g gateways
 	for range max(1, l.projects) {
-		key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+		key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 		must(t, err)
 		g.authorizations = append(g.authorizations, "Bearer "+key)
 	}

@@ -78,7 +78,7 @@ func startApp(t *testing.T, redisURL string) (inMemory, overLoopback *locks.Clie
 	must(t, err)
 	testkit.ServeApp(t, app, listener)
 
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: project})
+	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: project, Permissions: []string{"*"}})
 	must(t, err)
 	return g.Locks(project), locks.New("http://"+listener.Addr().String(), key)
 }

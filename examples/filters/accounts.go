@@ -93,7 +93,6 @@ func (a *accounts) find(c *fiber.Ctx) (string, error) {
 	return auth.Mint(*a.secret.Load(), auth.Grant{
 		Kind: auth.AuthUser, Project: uuid.MustParse(project), UserID: user, IssuedAt: issued, ExpiresAt: issued.Add(15 * time.Minute),
 		Issuer: a.settings.JWTIssuer, Audience: a.settings.JWTAudience,
-		Permissions: []string{}, // nil would give a service-role key all permissions
 	})
 }
 

@@ -317,6 +317,9 @@ func newAccessFixture(t *testing.T) *accessFixture {
 	mint := func(kind auth.Kind, project uuid.UUID, id string, lifetime time.Duration, permissions ...string) string {
 		grant := auth.Grant{Kind: kind, Project: project, KeyID: id, Permissions: permissions, IssuedAt: time.Now().Add(-2 * time.Hour)}
 		grant.ExpiresAt = time.Now().Add(lifetime)
+		if grant.Kind == auth.ServiceRole && grant.Permissions == nil {
+			grant.Permissions = []string{"*"}
+		}
 		credential, err := auth.Mint([]byte(secret), grant)
 		must(t, err)
 		return credential

@@ -24,7 +24,7 @@ import (
 const storesAdvice = "GATEWAY_STORE and GATEWAY_AUDIT_HISTORY must point to where they are stored now"
 
 func TestStoreAdvice_FollowingItKeepsHeldLock(t *testing.T) {
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 
 	log := &testkit.Log{}

@@ -47,6 +47,9 @@ func TestAudit_LogsMoreRefusalsForKnownKeys(t *testing.T) {
 			grant.Kind = cmp.Or(grant.Kind, auth.ServiceRole)
 			grant.Project = uuid.New()
 			grant.IssuedAt = past
+			if grant.Kind == auth.ServiceRole && grant.Permissions == nil {
+				grant.Permissions = []string{"*"}
+			}
 			key, err := auth.Mint([]byte(secret), grant)
 			must(t, err)
 

@@ -52,7 +52,7 @@ func newHostWith(t testing.TB, config fiber.Config, policy string) *host {
 	must(t, err)
 	h := &host{t: t, app: fiber.New(config), audit: &testkit.Log{}, project: project}
 	h.Gateway = open(t, gateway.Config{Store: newStore(t), Settings: &settings, AuditLog: h.audit, Logger: slog.New(slog.DiscardHandler)})
-	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: h.project, KeyID: "worker", IssuedAt: time.Now()})
+	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: h.project, KeyID: "worker", IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 	return h
 }

@@ -42,7 +42,7 @@ func TestLoop_IsReportedAndCostsNoCredits(t *testing.T) {
 	t.Parallel()
 	h := &host{t: t, project: uuid.New(), audit: &testkit.Log{}}
 	var err error
-	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: h.project, KeyID: "k", IssuedAt: time.Now()})
+	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: h.project, KeyID: "k", IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 
 	// The two gateways have the same signing secret, so they share the ten passes.

@@ -27,7 +27,7 @@ func hostOf(t *testing.T, config gateway.Config) *host {
 	h := &host{t: t, Gateway: open(t, config), app: fiber.New(fiber.Config{DisableStartupMessage: true}), project: uuid.New()}
 
 	var err error
-	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: h.project, KeyID: "worker", IssuedAt: time.Now()})
+	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: h.project, KeyID: "worker", IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 	return h
 }

@@ -157,7 +157,7 @@ func TestResetHeader_DistantResetIsOmittedFromGateway503(t *testing.T) {
 	h.app.Get("/", h.Guard())
 
 	var err error
-	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: project, IssuedAt: time.Now()})
+	h.key, err = auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: project, IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 	response, _ := h.send(503, "GET /", "")
 	if got := response.Header; got.Get("X-RateLimit-Reset") != "" || got.Get("X-RateLimit-Limit") != "99" {

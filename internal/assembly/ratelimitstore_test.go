@@ -55,6 +55,9 @@ func newRegionalApp(t *testing.T, project uuid.UUID, locks, counts, policy strin
 func (r regionalApp) as(grant auth.Grant) regionalApp {
 	grant.Project = r.project
 	grant.IssuedAt = time.Now()
+	if grant.Kind == auth.ServiceRole && grant.Permissions == nil {
+		grant.Permissions = []string{"*"}
+	}
 	key, err := auth.Mint([]byte(secret), grant)
 	must(r.t, err)
 

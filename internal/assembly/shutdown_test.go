@@ -56,7 +56,7 @@ func TestShutdown_AuditsAGrantThatOutlastsTheTimeout(t *testing.T) {
 	admin, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", public.Addr().String())
 	must(t, err)

@@ -116,7 +116,7 @@ func startStreamChecker(t *testing.T, scenarios []*streamScenario) *streamChecke
 }
 
 func (c *streamChecker) mint(id string) string {
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: c.project, KeyID: id, IssuedAt: time.Now()})
+	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: c.project, KeyID: id, IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(c.t, err)
 	return key
 }

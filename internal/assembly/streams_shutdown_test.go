@@ -47,7 +47,7 @@ func TestShutdown_AuditsWebSocketDespiteSlowPermitRelease(t *testing.T) {
 	served := make(chan error, 1)
 	go func() { served <- g.Serve(ctx, public, admin) }()
 
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", public.Addr().String())
 	must(t, err)

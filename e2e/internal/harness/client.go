@@ -48,11 +48,14 @@ func (c *Client) From(address net.IP) *Client {
 	return c
 }
 
-// Mint signs a credential with the gateway's secret.
+// Mint signs a credential with the gateway's secret. A service-role key has all permissions by default.
 func (g *Gateway) Mint(t testing.TB, grant auth.Grant) string {
 	t.Helper()
 	if grant.IssuedAt.IsZero() {
 		grant.IssuedAt = time.Now()
+	}
+	if grant.Kind == auth.ServiceRole && grant.Permissions == nil {
+		grant.Permissions = []string{"*"}
 	}
 	credential, err := auth.Mint([]byte(g.Settings["GATEWAY_JWT_SECRET"]), grant)
 	if err != nil {

@@ -314,7 +314,7 @@ func routeEach(names ...string) (policy string) {
 }
 
 func mint(t testing.TB, project uuid.UUID, id string) string {
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: id, IssuedAt: time.Now()})
+	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: id, IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(t, err)
 	return key
 }

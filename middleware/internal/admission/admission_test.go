@@ -24,7 +24,7 @@ func TestAdmission_CountsAnOldSecretOncePerRequest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	if err != nil {
 		t.Fatal(err)
 	}

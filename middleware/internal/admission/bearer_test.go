@@ -28,7 +28,7 @@ func TestAuthorization_ExplainsMalformedHeaderWithValidKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	signed, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	signed, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +106,7 @@ func TestAuthorization_ExplainsMalformedHeaderWithValidKey(t *testing.T) {
 }
 
 func TestAuthorization_NeverRecommendsBearerForBoundToken(t *testing.T) {
-	signed, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	signed, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -59,7 +59,7 @@ func benchmarkAdmit(b *testing.B, policyText string) {
 	must(err)
 	credentials, err := auth.NewCache(verifier, time.Now)
 	must(err)
-	key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.Max, KeyID: "shop", IssuedAt: time.Now()})
+	key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.Max, KeyID: "shop", IssuedAt: time.Now(), Permissions: []string{"*"}})
 	must(err)
 
 	meter := usage.Start(usage.Config{Storage: usage.InMemory(), Allowed: func(uuid.UUID) usage.Allowance { return usage.Allowance{} }})

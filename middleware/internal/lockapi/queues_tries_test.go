@@ -62,7 +62,7 @@ func TestTries_AreCheckedAgainAfterADelay(t *testing.T) {
 		testCrowd(t, func(t *testing.T, w *crowdTest) {
 			w.acquire(uuid.New(), "wait=50")
 			sent := w.addTries()
-			key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: w.Project, ExpiresAt: time.Now().Add(c.keyLifetime)})
+			key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: w.Project, ExpiresAt: time.Now().Add(c.keyLifetime), Permissions: []string{"*"}})
 			if err != nil {
 				t.Fatal(err)
 			}

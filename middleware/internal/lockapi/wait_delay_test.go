@@ -242,7 +242,7 @@ func TestCrowd_ReleaseDoesNotCancelUnrelatedAcquires(t *testing.T) {
 func TestCrowd_KeyIsCheckedAgainAfterADelay(t *testing.T) {
 	testCrowd(t, func(t *testing.T, w *crowdTest) {
 		w.addCrowd()
-		key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: w.Project, ExpiresAt: time.Now().Add(time.Second)})
+		key, err := auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: w.Project, ExpiresAt: time.Now().Add(time.Second), Permissions: []string{"*"}})
 		if err != nil {
 			t.Fatal(err)
 		}

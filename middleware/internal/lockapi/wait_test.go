@@ -482,7 +482,7 @@ func TestWaiting_EndsWhenTheKeyExpires(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {
 		<-w.acquire(uuid.New(), "")
 		var err error
-		w.Key, err = auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: w.Project, ExpiresAt: time.Now().Add(5 * time.Second)})
+		w.Key, err = auth.Mint(requesttest.Secret, auth.Grant{Kind: auth.ServiceRole, Project: w.Project, ExpiresAt: time.Now().Add(5 * time.Second), Permissions: []string{"*"}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -160,6 +160,9 @@ func newCredential(t testing.TB, grant auth.Grant) string {
 	if grant.Kind == auth.AuthUser {
 		grant.ExpiresAt = grant.IssuedAt.Add(time.Hour)
 	}
+	if grant.Kind == auth.ServiceRole && grant.Permissions == nil {
+		grant.Permissions = []string{"*"}
+	}
 	credential, err := auth.Mint(secret, grant)
 	if err != nil {
 		t.Fatal(err)

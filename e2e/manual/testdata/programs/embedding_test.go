@@ -115,6 +115,9 @@ func startApp(t *testing.T, add func(*fiber.App, *gateway.Gateway, database)) em
 }
 
 func (a embeddingApp) key(permissions ...string) string {
+	if permissions == nil {
+		permissions = []string{"*"}
+	}
 	key, err := auth.Mint([]byte(a.secret), auth.Grant{Kind: auth.ServiceRole, Project: a.project, Permissions: permissions})
 	must(a.t, err)
 	return key

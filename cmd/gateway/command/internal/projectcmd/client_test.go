@@ -80,7 +80,7 @@ func TestManager_NeitherSendsNorPrintsAKeyInAnArgument(t *testing.T) {
 		t.Errorf("the command sent %s %s, want no request", r.Method, r.URL)
 	})
 	issued := issuedkey.New(issuedkey.ServicePrefix)
-	signed, err := auth.Mint(bytes.Repeat([]byte("k"), 32), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	signed, err := auth.Mint(bytes.Repeat([]byte("k"), 32), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	if err != nil {
 		t.Fatal(err)
 	}

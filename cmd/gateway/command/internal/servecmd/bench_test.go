@@ -73,7 +73,7 @@ func benchGateway(b *testing.B, storeURL string) {
 	if !started {
 		return
 	}
-	key, err := auth.Mint(secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	key, err := auth.Mint(secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now(), Permissions: []string{"*"}})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -56,7 +56,7 @@ projects:
 		status  int
 		limit   string
 	}{{acme, "worker", http.StatusOK, "777"}, {acme, "leaked", http.StatusUnauthorized, ""}, {frozen, "worker", http.StatusForbidden, ""}} {
-		grant := auth.Grant{Kind: auth.ServiceRole, Project: c.project, KeyID: c.keyID, IssuedAt: time.Now()}
+		grant := auth.Grant{Kind: auth.ServiceRole, Project: c.project, KeyID: c.keyID, Permissions: []string{"*"}, IssuedAt: time.Now()}
 		key, _ := auth.Mint([]byte(strings.Repeat("k", auth.MinSecretBytes)), grant) // an error would show as 401
 		r, body := g.Send("GET /locks/report HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\n\r\n", key)
 		if limit := r.Header.Get("X-RateLimit-Limit"); r.StatusCode != c.status || limit != c.limit {
