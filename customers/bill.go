@@ -56,7 +56,7 @@ func (c *Client) Bill(ctx context.Context, year int, month time.Month) (Bill, er
 func (c *Client) BillSoFar(ctx context.Context) (Bill, error) { return c.bill(ctx, "this") }
 
 func (c *Client) bill(ctx context.Context, month string) (Bill, error) {
-	r := call{method: http.MethodGet, path: "/bill?month=" + month, isReport: true, isSince030: true}
+	r := call{method: http.MethodGet, path: "/bill?month=" + month, isReport: true}
 	return fetch(ctx, c, r, func(b *Bill) bool {
 		isThatMonth := b.Month == month || (month == "this" && b.Month != "")
 		return isThatMonth && b.Lines != nil

@@ -84,23 +84,12 @@ func clientOf(t *testing.T, urls ...string) *customers.Client {
 	return c
 }
 
-func TestClient_DoesNotMistakeAnOldGatewayForAMissingCustomer(t *testing.T) {
+func TestClient_DoesNotMistakeAnUnknownPathForAMissingCustomer(t *testing.T) {
 	t.Parallel()
 	c := clientOf(t, startFake(t, emptyList, bareNotFound).url)
-	ctx, id := t.Context(), uuid.New()
 
-	for call, err := range map[string]error{
-		"Quota":     errorOf(c.Quota(ctx, id)),
-		"BillSoFar": errorOf(c.BillSoFar(ctx)),
-		"Requests":  errorOf(c.Requests(ctx, id, "abc")),
-		"CheckAdd":  c.CheckAdd(ctx, id),
-	} {
-		wantKind(t, call, err, customers.ErrUnavailable)
-		if !errors.Is(err, errors.ErrUnsupported) {
-			t.Errorf("%s returned %v, want errors.ErrUnsupported", call, err)
-		}
-	}
-	wantKind(t, "Get", errorOf(c.Get(ctx, id)), customers.ErrNotFound)
+	wantKind(t, "Get", errorOf(c.Get(t.Context(), uuid.New())), customers.ErrNoRegistry)
+	wantKind(t, "Remove", errorOf(c.Remove(t.Context(), uuid.New())), customers.ErrNoRegistry)
 }
 
 func TestClient_DetectsAMissingRegistry(t *testing.T) {

@@ -45,7 +45,7 @@ func (c *Client) Quota(ctx context.Context, project uuid.UUID) (Quota, error) {
 		Quota
 	}
 
-	r := call{method: http.MethodGet, path: projectPath(project) + "/quota", isSince030: true}
+	r := call{method: http.MethodGet, path: projectPath(project) + "/quota"}
 	got, err := fetch(ctx, c, r, func(got *response) bool { return got.Project == project && !got.CreditsPerMonth.ResetsAt.IsZero() })
 	return got.Quota, err
 }

@@ -22,7 +22,7 @@ func (c *Client) Requests(ctx context.Context, project uuid.UUID, id string) ([]
 		Project uuid.UUID     `json:"project_id"`
 		Events  []audit.Event `json:"events"`
 	}
-	r := call{method: http.MethodGet, path: projectPath(project) + "/requests?id=" + url.QueryEscape(id), isReport: true, isSince030: true}
+	r := call{method: http.MethodGet, path: projectPath(project) + "/requests?id=" + url.QueryEscape(id), isReport: true}
 	got, err := fetch(ctx, c, r, func(got *response) bool { return got.Project == project && got.Events != nil })
 
 	if err == nil && len(got.Events) == 0 {

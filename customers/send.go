@@ -35,7 +35,7 @@ func (c *Client) send(ctx context.Context, base string, r call) error {
 	}
 
 	if response.status != http.StatusOK && response.status != http.StatusCreated {
-		return c.refusal(ctx, base, r, response)
+		return r.refusal(ctx, response)
 	}
 	if !r.accept(response.body) {
 		return fmt.Errorf("status %d, but %w", response.status, ErrNoRegistry)
@@ -143,7 +143,7 @@ var kinds = map[string]error{
 }
 
 // refusal converts an unsuccessful response to an error.
-func (c *Client) refusal(ctx context.Context, base string, r call, response reply) error {
+func (r call) refusal(ctx context.Context, response reply) error {
 	var decoded struct{ Error, Code, Field, Outcome string }
 	_ = json.Unmarshal(response.body, &decoded) // a load balancer or upstream may not respond with JSON
 
@@ -157,6 +157,10 @@ func (c *Client) refusal(ctx context.Context, base string, r call, response repl
 	// request didn't reach a registry.
 	isListMissing := status == http.StatusNotFound && strings.HasPrefix(r.path, "/projects?") && err.Code != protocol.CodeNoRegistry
 	isFromUpstream := err.Code == protocol.CodeUpstream || err.Code == protocol.CodeUpstreamTimeout
+
+	// A registry names the input that it didn't find, so any other 404 doesn't prove that a customer is gone.
+	isBareNotFound := err.Code == protocol.CodeNotFound && err.Field == ""
+
 	switch {
 	case isListMissing || isFromUpstream:
 		return fmt.Errorf("status %d, so %w", status, ErrNoRegistry)
@@ -166,28 +170,10 @@ func (c *Client) refusal(ctx context.Context, base string, r call, response repl
 		return unavailable(err)
 	case status >= http.StatusInternalServerError:
 		return r.failed(err)
-	case err.Code == "":
+	case err.Code == "" || isBareNotFound:
 		return fmt.Errorf("status %d, and %w", status, ErrNoRegistry)
-	case err.Code == protocol.CodeNotFound && err.Field == "":
-		return c.explainBareNotFound(ctx, base, r, err)
 	case kinds[err.Code] != nil:
 		return kindError{err, kinds[err.Code]}
 	}
 	return err
-}
-
-var errOldGateway = kindError{errors.New("the gateway is too old for this call; upgrade it to 0.30.0 or later"), errors.ErrUnsupported}
-
-// explainBareNotFound classifies a 404 that doesn't name the missing input, which a current registry always does. It
-// returns ErrNotFound only if the response is certain to have come from a registry.
-func (c *Client) explainBareNotFound(ctx context.Context, base string, r call, response *Error) error {
-	if err := c.send(ctx, base, checkCall()); err != nil {
-		return err
-	}
-
-	// There is a registry, so the gateway runs 0.29.0. Delete these two cases once that release needn't be supported.
-	if r.isSince030 {
-		return unavailable(errOldGateway)
-	}
-	return kindError{response, ErrNotFound}
 }

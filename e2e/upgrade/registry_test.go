@@ -1,7 +1,6 @@
 package upgrade
 
 import (
-	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/customers"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
@@ -165,38 +163,5 @@ func wantPaidPlan(t *testing.T, f *fixture.RegistryFleet, name string, customer 
 		if !slices.Equal(found.Projects, want) {
 			t.Errorf("at gateway %d, searching for %+q found %+v, want %+v", i, name, found.Projects, want)
 		}
-	}
-}
-
-// This test is only for running beside 0.29.0, which lacks these endpoints.
-func TestCustomers_TellAnOldGatewayFromAMissingCustomer(t *testing.T) {
-	t.Parallel()
-	database := pgtest.Start(t).URL()
-	f, shared := fixture.NewEmptyFleet(t, database, database)
-	previous, current := startBoth(t, "", shared)
-	f.Gateways = [2]*harness.Gateway{current, previous}
-	acme := f.SignUp("acme")
-
-	clientAt := func(urls string) *customers.Client {
-		c, err := customers.New(urls, f.ManagerAt(current).Credential)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(c.HTTPClient.CloseIdleConnections)
-		return c
-	}
-	old, ctx, unknown := clientAt(previous.URL), t.Context(), uuid.New()
-
-	if _, err := old.Quota(ctx, acme.Project); !errors.Is(err, customers.ErrUnavailable) {
-		t.Errorf("Quota on the previous release returned %v, want ErrUnavailable", err)
-	}
-	if err := old.CheckAdd(ctx, unknown); !errors.Is(err, errors.ErrUnsupported) {
-		t.Errorf("CheckAdd on the previous release returned %v, want ErrUnsupported", err)
-	}
-	if _, err := old.Get(ctx, unknown); !errors.Is(err, customers.ErrNotFound) {
-		t.Errorf("Get after CheckAdd returned %v, want ErrNotFound", err)
-	}
-	if _, err := clientAt(previous.URL+","+current.URL).Quota(ctx, acme.Project); err != nil {
-		t.Errorf("Quota with both releases returned %v, want a failover to the new one", err)
 	}
 }

@@ -121,15 +121,6 @@ func TestKeyImport_ChecksNewProjectsBeforeAnyChange(t *testing.T) {
 	s.Succeeds("project changes", "No changes found")
 }
 
-func TestKeyImport_SaysThatAnOldGatewayCannotCheckProjects(t *testing.T) {
-	_, s := clitest.StartRegistry(t, app, nil)
-	old := refusing(t, s, "POST /registry/projects/{id}/check", http.StatusNotFound, "not_found").WithKeyFile("project,key", "acme,$1")
-
-	old.Succeeds("key import --dry-run -", "too old to check new projects")
-	s.Succeeds("project changes", "No changes found")
-	old.Succeeds("key import -", "complete")
-}
-
 func TestKeyImport_EmptyRoleDoesNotPromoteAnAnonKey(t *testing.T) {
 	_, s := clitest.StartRegistry(t, app, nil)
 	const header = "project,key,role,permissions"

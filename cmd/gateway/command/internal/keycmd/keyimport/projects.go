@@ -51,12 +51,6 @@ func (p *planner) checkProjects(ctx context.Context, mistakes *Mistakes) error {
 	checks := applier{report: func(Progress) {}}
 	checks.run(ctx, p.projects, check)
 
-	if errors.Is(checks.err, errors.ErrUnsupported) { // a 0.29.0 gateway
-		for _, s := range p.projects {
-			p.note(uncheckedPlans, s)
-		}
-		return nil
-	}
 	if checks.err != nil {
 		return fmt.Errorf("nothing was changed, because the new projects can't be checked: %w", checks.err)
 	}
