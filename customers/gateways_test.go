@@ -1,6 +1,9 @@
 package customers_test
 
 import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/http"
@@ -8,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/uuid"
@@ -105,6 +109,49 @@ func TestClient_DetectsAMissingRegistry(t *testing.T) {
 			wantKind(t, "Quota", errorOf(c.Quota(t.Context(), uuid.New())), customers.ErrNoRegistry)
 		})
 	}
+}
+
+func TestClient_TakesABalancersRateLimitAsUnavailable(t *testing.T) {
+	t.Parallel()
+	for name, body := range map[string]string{"HTML": "<h1>Too Many Requests</h1>", "its own code": `{"code": "throttled"}`} {
+		t.Run(name, func(t *testing.T) {
+			c := clientOf(t, startFake(t, emptyList, reply{http.StatusTooManyRequests, body}).url)
+			wantKind(t, "Get", errorOf(c.Get(t.Context(), uuid.New())), customers.ErrUnavailable)
+			wantKind(t, "Add", errorOf(c.Add(t.Context(), uuid.New())), customers.ErrUnavailable)
+		})
+	}
+}
+
+func TestClient_LeavesAConnectionThatWentSilent(t *testing.T) {
+	t.Parallel()
+	unanswered, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+
+	var silent atomic.Value // the first connection's address
+	balancer := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case silent.CompareAndSwap(nil, r.RemoteAddr):
+			giveUp()
+			<-r.Context().Done()
+		case silent.Load() == r.RemoteAddr:
+			t.Errorf("the next call used the silent %s connection, want a new one", r.Proto)
+		default:
+			fmt.Fprint(w, emptyList.body)
+		}
+	}))
+	balancer.EnableHTTP2 = true
+	balancer.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}, MinVersion: tls.VersionTLS12}
+	balancer.StartTLS()
+	t.Cleanup(balancer.Close)
+
+	c := clientOf(t, balancer.URL)
+	roots := x509.NewCertPool()
+	roots.AddCert(balancer.Certificate())
+	transport, _ := c.HTTPClient.Transport.(*http.Transport)
+	transport.TLSClientConfig = &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
+
+	wantKind(t, "Check on the silent connection", c.Check(unanswered), customers.ErrUnavailable)
+	must(t, c.Check(t.Context()))
 }
 
 func TestClient_RepeatsOnlyHarmlessWritesAfterAnUnknownOutcome(t *testing.T) {
