@@ -2,7 +2,6 @@ package upgrade
 
 import (
 	"fmt"
-	"maps"
 	"net/http"
 	"testing"
 
@@ -21,42 +20,38 @@ func TestRevokedKeys_StayRevokedThroughAnUpgradeAndARollback(t *testing.T) {
 		revoking := func(keyIDs string) string {
 			return fmt.Sprintf("projects: {%s: {revoked_keys: [%s]}}", project, keyIDs)
 		}
-		withFile := sharedSettings(t, revoking("leaked, omitted"), harness.Settings{
+		withFile := sharedSettings(t, revoking("earlier"), harness.Settings{
 			"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
 		})
 
 		previous := harness.StartPrevious(t, withFile)
 		previous.UntilAdmin(t, "/readyz", "")
 		keys := map[string]string{}
-		for _, id := range []string{"leaked", "omitted", "worker"} {
+		for _, id := range []string{"earlier", "later", "worker"} {
 			keys[id] = fixture.KeyOf(t, previous, project, id)
 		}
-		read := func(g *harness.Gateway, keyID string) harness.Response {
-			return g.ClientWith(t, keys[keyID]).Read("other")
+		wantBothRevoked := func(g *harness.Gateway) {
+			for _, id := range []string{"earlier", "later"} {
+				g.ClientWith(t, keys[id]).Read("other").Want(http.StatusUnauthorized, "unauthorized").Mentions("revoked")
+			}
 		}
 		holder := uuid.New()
 		previous.ClientWith(t, keys["worker"]).Acquire("job", holder, 600).Granted(http.StatusCreated)
 
-		// Upgrade, and take one key off the list. The previous release removes it from the store, and this one restores it.
+		// Upgrade. The new file omits a key that only the previous release has seen, and revokes another one.
+		previous.Stop()
+		harness.Rewrite(t, withFile["GATEWAY_POLICY_FILE"], revoking("later"))
 		current := harness.Start(t, withFile)
 		current.UntilAdmin(t, "/readyz", "")
-		harness.Rewrite(t, withFile["GATEWAY_POLICY_FILE"], revoking("leaked"))
-		testkit.Eventually(t, "the previous release accepts the omitted key", func() bool { return read(previous, "omitted").Status == http.StatusOK })
-		previous.Stop()
+		wantBothRevoked(current)
 		current.Stop()
 
-		current = harness.Start(t, withFile)
-		current.UntilAdmin(t, "/readyz", "")
-		read(current, "omitted").Want(http.StatusUnauthorized, "unauthorized").Mentions("revoked")
-		current.Stop()
-
-		// Roll back, and leave out the file. The previous release mustn't take the new names for missing settings.
-		withoutFile := maps.Clone(withFile)
-		delete(withoutFile, "GATEWAY_POLICY_FILE")
-		previous = harness.StartPrevious(t, withoutFile)
+		// Roll back with an empty file. The previous release mustn't take any new name in the store for a missing setting.
+		harness.Rewrite(t, withFile["GATEWAY_POLICY_FILE"], "{}")
+		previous = harness.StartPrevious(t, withFile)
 		previous.UntilAdmin(t, "/readyz", "")
-		read(previous, "leaked").Want(http.StatusUnauthorized, "unauthorized")
-		read(previous, "omitted").Want(http.StatusUnauthorized, "unauthorized")
+		wantBothRevoked(previous)
 		previous.ClientWith(t, keys["worker"]).Renew("job", holder, 600).Granted(http.StatusOK)
+		previous.ClientWith(t, keys["worker"]).Read("other").Free()
 	})
 }

@@ -2,7 +2,7 @@
 //
 // A deliberate undo can't be told apart from a rollback or an outdated file, so no file can lift a revocation. A gateway
 // refuses every key that its policy file or its store has ever listed, and writes back those that the store lacks. That
-// also repairs a store that has lost its data, or from which a 0.29.0 gateway has removed a key.
+// also repairs a store that has lost its data.
 package revocations
 
 import (

@@ -21,14 +21,10 @@
 //	seal       the cost in 4 bytes, and a 16-byte GMAC over the project, the fields so far, the request id and the method
 //	signature  16 bytes of an HMAC-SHA256 over the project, the fields above, the request id, the method and the URL
 //
-// The seal proves that the stamp is genuine, and the signature shows whether the URL has changed.
+// The seal proves that the stamp is genuine, and the signature shows whether the URL has changed. A zero byte follows
+// every four of the seal's bytes. Gateways and apps of consecutive releases read each other's stamps, so a change to
+// this format takes two releases: one that reads the new form, and one that sends it.
 //
 // A receipt has 1 byte of flags, the credits, and 16 bytes of an HMAC-SHA256 over those and its stamp's sender and
 // sequence.
-//
-// # Running alongside 0.29.0
-//
-// A 0.29.0 gateway sends no seal, so its stamps are valid only for their own URL. They get no receipt, because it would
-// reach the client. A 0.29.0 app checks only the signature. It takes the seal for counts of limits that it doesn't
-// have, because a zero byte follows every four of the seal's bytes.
 package stamp

@@ -9,7 +9,7 @@ import (
 const (
 	flagBilled = 1 << iota
 	flagPriced
-	flagSealed
+	flagSealed // always set, because a 0.30.0 app doesn't look for the seal without it
 	flagMetered
 	flagWantsReceipt
 
@@ -70,7 +70,6 @@ func readHead(b []byte, s *Stamp) (rest []byte, ok bool) {
 	flags := b[size]
 	s.IsBilled = flags&flagBilled != 0
 	s.IsPriced = flags&flagPriced != 0
-	s.isSealed = flags&flagSealed != 0
 	s.IsMetered = flags&flagMetered != 0
 	s.WantsReceipt = flags&flagWantsReceipt != 0
 	s.Audits = AuditLevel(flags >> auditShift)
@@ -87,7 +86,7 @@ func appendCounts(counts []Count, b []byte) []Count {
 	return counts
 }
 
-// appendPadded appends a seal in the shape of counts, which is needed only so that a 0.29.0 app can parse the stamp.
+// appendPadded appends a seal as it's sent, with a zero byte after every four bytes.
 func appendPadded(b, seal []byte) []byte {
 	for ; len(seal) > 0; seal = seal[limitIDSize:] {
 		b = append(b, seal[0], seal[1], seal[2], seal[3], 0)

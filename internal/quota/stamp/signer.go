@@ -9,7 +9,6 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"sync"
 	"sync/atomic"
@@ -37,7 +36,6 @@ var ErrSignature = errors.New("it wasn't signed for this store, project, request
 var (
 	errNoKey     = errors.New("the app hasn't reached its store since startup")
 	errMalformed = errors.New("the header is malformed")
-	errUnsealed  = fmt.Errorf("%w, or it's from a 0.29.0 gateway and its URL has changed", ErrSignature)
 	errAge       = errors.New("its time differs from the app's clock by more than an hour")
 	errUsed      = errors.New("it has been used before")
 )
@@ -135,24 +133,19 @@ func (m *mac) verify(header []byte, r Request, stamp *Stamp) (counts []byte, err
 	if ok {
 		counts, ok = readHead(signed, stamp)
 	}
-	if !ok || (stamp.isSealed && len(counts) < paddedSealSize) {
+	if !ok || len(counts) < paddedSealSize {
 		return nil, errMalformed
 	}
 
-	if stamp.isSealed {
-		counts = counts[:len(counts)-paddedSealSize]
-		fields := signed[:len(signed)-paddedSealSize]
-		m.seal = appendUnpadded(m.seal[:0], signed[len(fields):])
-		stamp.Cost = int64(binary.BigEndian.Uint32(m.seal))
-		if !hmac.Equal(m.seal[costSize:], m.sealOf(stamp.origin, fields, &stamp.Tally, r)) {
-			return nil, ErrSignature
-		}
+	counts = counts[:len(counts)-paddedSealSize]
+	fields := signed[:len(signed)-paddedSealSize]
+	m.seal = appendUnpadded(m.seal[:0], signed[len(fields):])
+	stamp.Cost = int64(binary.BigEndian.Uint32(m.seal))
+	if !hmac.Equal(m.seal[costSize:], m.sealOf(stamp.origin, fields, &stamp.Tally, r)) {
+		return nil, ErrSignature
 	}
 
 	stamp.isSameURL = hmac.Equal(signature, m.signatureOf(signed, stamp.Project, r))
-	if !stamp.isSealed && !stamp.isSameURL {
-		return nil, errUnsealed
-	}
 	return counts, nil
 }
 

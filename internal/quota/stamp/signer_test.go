@@ -64,7 +64,6 @@ func TestAccept_ReturnsTheStampOnlyForItsRequest(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			want := Stamp{Tally: testTally, Audits: AuditsAll, WantsReceipt: true}
 			header := signerWith("key").Append(nil, testRequest, &want, testTime)
-			want.isSealed = true
 			want.isSameURL = !c.changesURL
 			if c.wantErr != nil {
 				want = Stamp{}

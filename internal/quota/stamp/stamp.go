@@ -9,7 +9,6 @@ type Stamp struct {
 	WantsReceipt bool       // true if the gateway has yet to learn that the upstream is an app
 
 	origin    origin // zero until the stamp has been issued or accepted
-	isSealed  bool   // false if the stamp is from 0.29.0
 	isSameURL bool
 }
 
@@ -19,7 +18,7 @@ type Tally struct {
 	IsBilled  bool      // true if the request is recorded as usage
 	IsPriced  bool      // true if its credits are recorded too
 	IsMetered bool      // true if the response can report a price other than Cost
-	Cost      int64     // the route's cost if IsPriced; 0 in a stamp from 0.29.0
+	Cost      int64     // the route's cost if IsPriced
 	Counts    []Count
 }
 
@@ -76,9 +75,6 @@ func (t *Tally) FixedCost() int64 {
 
 // IsSigned reports whether the stamp has been issued or accepted.
 func (s *Stamp) IsSigned() bool { return s.origin != origin{} }
-
-// TakesReceipt reports whether the gateway that issued an accepted stamp reads receipts. One of 0.29.0 doesn't.
-func (s *Stamp) TakesReceipt() bool { return s.isSealed }
 
 // PaysFor reports whether the gateway's price replaces an app's price of the given credits. If the URL has changed, the
 // stamp may have been taken from a cheaper request, so it pays only up to its own cost.

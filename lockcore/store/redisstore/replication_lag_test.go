@@ -2,7 +2,6 @@ package redisstore
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"regexp"
@@ -264,28 +263,6 @@ func TestLaggingReplicas_IdleGatewayWaitsAgainAfterTheyCatchUp(t *testing.T) {
 		t.Fatalf("the last probe: got the state %q, want %q", got, confirming)
 	}
 	newWorker(uuid.New()).fails(t, l.store, lockcore.Acquire, errUnconfirmed)
-}
-
-// Only for running beside 0.29.0, whose checkpoint says here that the replicas are lagging.
-func TestLaggingReplicas_CheckpointOf029ExcusesNothingAndEndsWithASilence(t *testing.T) {
-	t.Parallel()
-	l := startShard(t, timeout)
-	client, key := l.primary.Client(t), replicasKey(uuid.Nil)+":lag"
-	id := client.InfoMap(t.Context(), "replication").Item("Replication", "master_replid")
-	must(t, client.Set(t.Context(), key, fmt.Sprint(id, " 999999999 ", time.Now().Unix(), " 2"), 0).Err())
-
-	l.pauseReplicas(t)
-	l.holder.unconfirmed(t, l.store, lockcore.Renew, l.primary)
-	l.holder.unconfirmed(t, l.store, lockcore.Renew, l.primary)
-
-	l.freezeReplicas(t)
-	testkit.Eventually(t, "the gateway notices the silence", func() bool {
-		l.holder.unconfirmed(t, l.store, lockcore.Renew, l.primary)
-		return l.store.replicationAt("").state() == silent
-	})
-	if left := client.Get(t.Context(), key).Val(); left != "" {
-		t.Errorf("after a silence: got the checkpoint %q, want none", left)
-	}
 }
 
 // A load balancer sends each retry of a renewal to another gateway. If those only started probing then, their outages would

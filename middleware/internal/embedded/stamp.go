@@ -28,7 +28,7 @@ func (g *guardedRequest) answerStamp(wasHandled bool) {
 		receipt.Credits = g.cost().Credits
 	}
 
-	if r.Stamp.TakesReceipt() && (r.Stamp.WantsReceipt || receipt != stamp.Receipt{}) {
+	if r.Stamp.WantsReceipt || receipt != (stamp.Receipt{}) {
 		g.own.scratch = checks.Stamps.AppendReceipt(g.own.scratch[:0], &r.Stamp, receipt)
 		g.host.Response.Header.SetBytesV(protocol.HeaderCounted, g.own.scratch)
 	}
@@ -40,7 +40,7 @@ func (g *guardedRequest) answerStamp(wasHandled bool) {
 func (g *guardedRequest) reportsInsteadOfGateway() bool {
 	front, project := &g.record.Stamp, g.record.Caller.Project
 	own := g.first.Observer.Audit.Level()
-	if front.TakesReceipt() && own != front.Audits { // a 0.29.0 gateway doesn't say what it records
+	if own != front.Audits {
 		return own > front.Audits
 	}
 	return project != uuid.Nil && project != front.Project

@@ -55,9 +55,4 @@ elseif state ~= was or age >= REFRESH or ARGV[2] == 'write' then
   redis.call('SET', KEYS[1], string.format('%s %s %d', state, id, now))
 end
 
--- Only for running beside 0.29.0, which keeps its evidence of a lag in this key and expects whoever sees the replicas
--- fall silent or leave to delete it. Otherwise it would excuse them as soon as they return. The key isn't in KEYS, because
--- Redis would refuse the whole script if only one of the two keys existed while their hash slot is migrating.
-if was == 'confirming' and state ~= 'confirming' then redis.pcall('DEL', KEYS[1] .. ':lag') end
-
 return state .. ' ' .. id
