@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
 	"github.com/project-locks/gateway/lockcore/store/pgstore"
@@ -24,11 +25,14 @@ import (
 )
 
 // FromSettings returns a fully configured opener for GATEWAY_STORE and a keeper for GATEWAY_AUDIT_HISTORY, without
-// opening either. The keeper is nil unless the history uses a separate server.
+// opening either. The keeper is nil unless the history uses a separate server. The opener fails if GATEWAY_STORE isn't set.
 //
 // If GATEWAY_RATE_LIMIT_STORE is set, the opener also passes that store to the gateway through store.Options.
 func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 	opener := func(options store.Options) (store.Store, error) {
+		if settings.StoreUnset {
+			return nil, &input.SettingError{Name: "GATEWAY_STORE", Err: storeerr.ErrNotSet}
+		}
 		if settings.RateLimitStore.IsSet() && options.RateLimits != nil {
 			options.RateLimits(RateLimits(settings))
 		}

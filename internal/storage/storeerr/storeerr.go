@@ -11,6 +11,12 @@ import (
 const StartsEmpty = "a new store or registry starts without leases, bills or revocations unless you copy them " +
 	"(see docs/stores.md#moving-to-another-store)"
 
+// ErrNotSet explains why a gateway that serves needs GATEWAY_STORE: with a default, each replica and each new container
+// would silently grant locks from its own file. It suggests the commands' default path, which opens any existing store.
+var ErrNotSet = errors.New("not set; gateways and apps that share locks need the same redis:// or postgres:// URL. " +
+	"For a single one whose working directory survives restarts, or to keep the file that it already has, " +
+	"set GATEWAY_STORE=bolt://gateway-data/locks.db; " + StartsEmpty)
+
 // ErrInUse means that another process has opened the local store.
 var ErrInUse = errors.New("in use by another process")
 
