@@ -21,8 +21,9 @@ var closeChromium = func() {}
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if flag.Arg(0) == hostCommand {
-		if err := runHost(); err != nil {
+	apps := map[string]func() error{hostCommand: runHost, protectedCommand: runProtectedApp}
+	if run := apps[flag.Arg(0)]; run != nil {
+		if err := run(); err != nil {
 			log.Fatal(err)
 		}
 		return

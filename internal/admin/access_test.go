@@ -10,6 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/valyala/fasthttp"
+	"github.com/valyala/fasthttp/fasthttpadaptor"
+
 	"github.com/project-locks/gateway/internal/credential/password"
 	"github.com/project-locks/gateway/internal/testkit"
 )
@@ -46,6 +49,8 @@ func TestAdmin_WithoutAPasswordServesOnlyThisMachine(t *testing.T) {
 		{name: "IPv6 loopback", bound: all, to: "[::1]:9090", from: "::1", want: http.StatusOK},
 		{name: "local command, listener on one interface", bound: own, to: own, from: "10.0.0.1", want: http.StatusOK},
 
+		{name: "app on a bare port", bound: ":3001", to: own, from: "10.0.0.2", want: http.StatusForbidden},
+		{name: "app that hides the connection", from: "127.0.0.1", want: http.StatusForbidden},
 		{name: "neighbor", bound: own, to: own, from: "10.0.0.2", want: http.StatusForbidden},
 		{name: "Docker's published port", bound: all, to: "172.17.0.2:9090", from: "172.17.0.1", want: http.StatusForbidden},
 		{name: "relay from the container's address", bound: all, to: own, from: "10.0.0.1", want: http.StatusForbidden},
@@ -57,8 +62,11 @@ func TestAdmin_WithoutAPasswordServesOnlyThisMachine(t *testing.T) {
 		{name: "local nginx at its defaults", bound: loopback, to: loopback, from: "127.0.0.1", isHTTP10: true, want: http.StatusForbidden},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			address := func(text string) net.Addr { return net.TCPAddrFromAddrPort(netip.MustParseAddrPort(text)) }
-			r := httptest.NewRequestWithContext(context.WithValue(t.Context(), http.LocalAddrContextKey, address(test.to)), http.MethodGet, "/audit", nil)
+			ctx := context.WithValue(t.Context(), http.ServerContextKey, &http.Server{Addr: test.bound}) //nolint:gosec // never serves
+			if test.to != "" {
+				ctx = context.WithValue(ctx, http.LocalAddrContextKey, net.TCPAddrFromAddrPort(netip.MustParseAddrPort(test.to)))
+			}
+			r := httptest.NewRequestWithContext(ctx, http.MethodGet, "/audit", nil)
 			r.RemoteAddr = net.JoinHostPort(test.from, "4711")
 			if test.header != "" {
 				r.Header.Set(test.header, "127.0.0.1")
@@ -68,12 +76,50 @@ func TestAdmin_WithoutAPasswordServesOnlyThisMachine(t *testing.T) {
 			}
 
 			got := httptest.NewRecorder()
-			Config{Listener: address(test.bound)}.checkAccess(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(got, r)
+			Config{}.checkAccess(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})).ServeHTTP(got, r)
 			if namesSetting := strings.Contains(got.Body.String(), "GATEWAY_ADMIN_PASSWORD"); got.Code != test.want || namesSetting == (test.want == http.StatusOK) {
 				t.Errorf("%+v: got %d %s, want %d, and the setting's name in a refusal", test, got.Code, got.Body, test.want)
 			}
 		})
 	}
+}
+
+func TestAdmin_WithoutAPasswordServesOnlyThisMachineInAFiberApp(t *testing.T) {
+	handler := fasthttpadaptor.NewFastHTTPHandler(http.StripPrefix("/console", Config{}.checkAccess(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))))
+	for _, test := range []struct {
+		name, to, from, protocol string
+		want                     int
+	}{
+		{name: "loopback", to: "127.0.0.1:3000", from: "127.0.0.1:4711", protocol: "HTTP/1.1", want: http.StatusOK},
+		{name: "app.Test", to: "0.0.0.0:0", from: "0.0.0.0:0", protocol: "HTTP/1.1", want: http.StatusOK},
+		{name: "customer", to: "10.0.0.1:3000", from: "203.0.113.9:4711", protocol: "HTTP/1.1", want: http.StatusForbidden},
+		{name: "customer through the net/http adaptor", to: "0.0.0.0:0", from: "203.0.113.9:4711", protocol: "HTTP/1.1", want: http.StatusForbidden},
+		{name: "local nginx at its defaults", to: "127.0.0.1:3000", from: "127.0.0.1:4711", protocol: "HTTP/1.0", want: http.StatusForbidden},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			var c fasthttp.RequestCtx
+			c.Init2(addressedConn{to: test.to, from: test.from}, nil, false)
+			c.Request.SetRequestURI("/console/audit")
+			c.Request.Header.SetProtocol(test.protocol)
+
+			if handler(&c); c.Response.StatusCode() != test.want {
+				t.Errorf("%+v: got %d %s", test, c.Response.StatusCode(), c.Response.Body())
+			}
+		})
+	}
+}
+
+// addressedConn is a connection that has only its addresses.
+type addressedConn struct {
+	net.Conn
+	to, from string
+}
+
+func (c addressedConn) LocalAddr() net.Addr {
+	return net.TCPAddrFromAddrPort(netip.MustParseAddrPort(c.to))
+}
+func (c addressedConn) RemoteAddr() net.Addr {
+	return net.TCPAddrFromAddrPort(netip.MustParseAddrPort(c.from))
 }
 
 func TestAdmin_ExemptsOnlySearchFromOriginCheck(t *testing.T) {

@@ -121,7 +121,7 @@ func (g *Gateway) stopWith(app *fiber.App) *hostApp {
 
 	app.Hooks().OnListen(func(fiber.ListenData) error {
 		g.apps.setStage(host, appListening)
-		g.storedNames.NoteServing()
+		g.beginServing()
 		g.warnAboutIgnoredDelay()
 		return nil
 	})

@@ -35,12 +35,18 @@ func TestBill_KeepsThePolicyOfItsMonth(t *testing.T) {
 			}
 		}
 
-		g := open(t, config)
+		serve := func() *gateway.Gateway {
+			g := open(t, config)
+			requestFromOutside(t, g)
+			return g
+		}
+
+		g := serve()
 		wantBill(g, "this", "a,acme,2000-01,free,,0,0,0,0,0,,0,10,1,free:2000-01-01\n")
 		must(t, g.Close())
 
 		time.Sleep(31*24*time.Hour - 10*time.Second)
-		g = open(t, config)
+		g = serve()
 		must(t, os.WriteFile(path, []byte(plans+acme+"{name: acme, plan: pro}"), 0o600))
 		g.Reload()
 		time.Sleep(20 * time.Second)
@@ -48,7 +54,7 @@ func TestBill_KeepsThePolicyOfItsMonth(t *testing.T) {
 
 		time.Sleep(24 * time.Hour)
 		must(t, os.WriteFile(path, []byte(plans+globex+"{name: globex, plan: free}"), 0o600))
-		g = open(t, config)
+		g = serve()
 		wantBill(g, "last", "a,acme,2000-01,pro,,0,0,0,0,0,,0,900,1,free:2000-01-01 pro:2000-01-31\n")
 		wantBill(g, "this", "a,acme,2000-02,pro,,0,0,0,0,0,,0,900,1,pro:2000-02-01\n"+
 			"b,globex,2000-02,free,,0,0,0,0,0,,0,10,1,free:2000-02-02\n")

@@ -23,12 +23,16 @@ func (g *Gateway) followStoredNames(hasKeeper bool) {
 	})
 }
 
-// isInUse reports whether a part has taken effect since startup. For a server, that shows that its URL is valid.
+// isInUse reports whether the gateway has served with a part. For a server, that shows that its URL is valid.
 func (g *Gateway) isInUse(part inuse.Part) bool {
+	if !g.serving.hasBegun.Load() {
+		return false
+	}
+
 	switch part {
 	case inuse.Registry:
 		return g.registry.Ready() == nil
-	case inuse.Policy:
+	case inuse.Policy, inuse.AppPolicy:
 		return !g.policy.Current().IsEmpty()
 	}
 	return g.records.History.WasWritten()

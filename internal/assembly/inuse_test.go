@@ -70,7 +70,9 @@ func TestInUse_AppRecordsOnlyWhatItHasServedWith(t *testing.T) {
 		{"wrong registry URL", "GATEWAY_REGISTRY", "postgres://" + unreachable + "/registry", request, nil},
 		{"wrong history URL", "GATEWAY_AUDIT_HISTORY", "redis://" + unreachable, request, nil},
 		{"one request", "GATEWAY_REGISTRY", registry, request, []string{"registry"}},
-		{"one admin request", "GATEWAY_REGISTRY", registry, func(app regionalApp) { app.wantPage("/healthz") }, []string{"registry"}},
+		{"only a health check", "GATEWAY_REGISTRY", registry, func(app regionalApp) { app.wantPage("/healthz") }, nil},
+		{"a policy", "GATEWAY_POLICY_FILE", writePolicy(t, "routes: {/staff: {auth: deny}}"), request, []string{"app_policy"}},
+		{"an empty policy", "GATEWAY_POLICY_FILE", writePolicy(t, "{}"), request, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			locks := pgtest.Start(t).URL()
@@ -135,4 +137,24 @@ func TestInUse_AppNeedsNoPolicyEvenWithTheGatewaysUpstream(t *testing.T) {
 	must(t, errors.Join(backend.Of(s).AddInUse(t.Context(), "policy"), s.Close()))
 
 	startApp(t, uuid.New(), map[string]string{"GATEWAY_STORE": locks, "GATEWAY_UPSTREAM": "http://127.0.0.1:3000"}).send(http.StatusTeapot, "GET /", "")
+}
+
+func TestInUse_OnlyAppsThatGuardRoutesNeedAPolicy(t *testing.T) {
+	t.Parallel()
+	without := map[string]string{"GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s"}
+	with := maps.Clone(without)
+	with["GATEWAY_POLICY_FILE"] = writePolicy(t, "routes: {/staff: {auth: deny}}")
+	first := startApp(t, uuid.New(), with)
+	first.send(http.StatusTeapot, "GET /", "")
+	must(t, first.Close())
+
+	if _, body := startApp(t, uuid.New(), without).send(http.StatusServiceUnavailable, "GET /", ""); !strings.Contains(body, "Config.PolicyFile") {
+		t.Errorf("an app with a guard and no policy: got %s, want an error that names Config.PolicyFile", body)
+	}
+
+	worker := open(t, gateway.Config{Settings: loadSettings(t, without), Stores: stores.FromSettings, AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler)})
+	requestFromOutside(t, worker) // adds only Handler
+	if err := worker.Locks(uuid.New()).WithLock(t.Context(), "migration", migrate); err != nil {
+		t.Errorf("an app that only serves and takes locks: got %v, want the lock", err)
+	}
 }

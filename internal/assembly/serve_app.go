@@ -15,7 +15,6 @@ func (g *Gateway) ServeApp(ctx context.Context, app *fiber.App, l net.Listener) 
 		return errors.Join(errors.New("this gateway already served an app or was closed: create a new one"), l.Close())
 	}
 	host := g.stopWith(app)
-	g.storedNames.NoteServing()
 	g.requests.BeforeServing(app)
 
 	// Unlike Serve, leave the lock queues open, because the app's handlers may be waiting in them.

@@ -66,7 +66,7 @@ func openGateway(t *testing.T, record *namesettest.Storage, text string) *gatewa
 // serve starts a gateway and waits until it has written its changes.
 func serve(t *testing.T, record *namesettest.Storage, text string) *gateway {
 	g := openGateway(t, record, text)
-	g.NoteServing()
+	g.AllowWrites()
 	g.CatchUp(t.Context())
 	return g
 }
@@ -167,7 +167,7 @@ func TestRevocations_AreStoredOnlyByAServingGateway(t *testing.T) {
 		serve(t, record, noFile).wantRevoked("after a failed start with the wrong file", "")
 
 		brief := openGateway(t, record, revoking("b"))
-		brief.NoteServing()
+		brief.AllowWrites()
 		brief.stop()
 		serve(t, record, noFile).wantRevoked("after a gateway has served for a moment", "b")
 	})

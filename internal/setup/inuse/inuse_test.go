@@ -72,7 +72,7 @@ type gateway struct {
 // start starts a gateway that is serving and has reached its parts.
 func start(t *testing.T, record *namesettest.Storage, parts Parts) gateway {
 	g := startIdle(t, record, parts, func(Part) bool { return true })
-	g.NoteServing()
+	g.AllowWrites()
 	return g
 }
 
@@ -124,7 +124,7 @@ func TestChecker_RecordsOnlyWhatTheGatewayHasServedWith(t *testing.T) {
 		record.Change(time.Hour, func() {})
 		wantRecorded(t, "before serving", record)
 
-		record.Change(time.Second, c.NoteServing)
+		record.Change(time.Second, c.AllowWrites)
 		wantRecorded(t, "serving without the registry", record, History.Name)
 
 		refusing := start(t, record, Parts{Used: []Part{Registry}, Unset: []Part{History}})

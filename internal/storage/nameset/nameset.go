@@ -1,7 +1,7 @@
 // Package nameset keeps a gateway in sync with a set of names in its lock store. The set records the settings that the
 // store's gateways have used (package inuse) and the keys that they've revoked (package revocations).
 //
-// The set only grows. A gateway adds names only once it's serving, so a failed start or a check affects no other
+// The set only grows. A gateway adds names only once it's in use, so a failed start or a check affects no other
 // gateway. It rereads the set every minute and just before it stops, and restores any names that the store has lost.
 package nameset
 
@@ -62,10 +62,10 @@ type Config struct {
 type Follower struct {
 	config Config
 
-	syncing   sync.Mutex // keeps an older copy of the set from replacing a newer one
-	isServing atomic.Bool
-	wasRead   atomic.Bool
-	hasNames  atomic.Bool // true once the store has had a name, which it could lose
+	syncing  sync.Mutex // keeps an older copy of the set from replacing a newer one
+	mayWrite atomic.Bool
+	wasRead  atomic.Bool
+	hasNames atomic.Bool // true once the store has had a name, which it could lose
 
 	failedWrites int                   // consecutive; guarded by syncing
 	writeErr     atomic.Pointer[error] // see WriteErr
@@ -164,7 +164,7 @@ func (f *Follower) load(names []string) {
 
 // unsaved returns the names that are due to be added.
 func (f *Follower) unsaved() (names []string) {
-	if !f.isServing.Load() || !f.wasRead.Load() {
+	if !f.mayWrite.Load() || !f.wasRead.Load() {
 		return nil
 	}
 
@@ -176,10 +176,11 @@ func (f *Follower) unsaved() (names []string) {
 
 func (f *Follower) hasWrites() bool { return len(f.unsaved()) > 0 }
 
-// NoteServing records that the gateway is listening or has received a request. It's cheap enough to call for each one.
-func (f *Follower) NoteServing() {
-	if f != nil && !f.isServing.Load() {
-		f.isServing.Store(true)
+// AllowWrites lets the Follower add names, once the gateway is listening or has received a request. It's cheap enough to
+// call for each one.
+func (f *Follower) AllowWrites() {
+	if f != nil && !f.mayWrite.Load() {
+		f.mayWrite.Store(true)
 	}
 }
 
@@ -216,7 +217,7 @@ func (f *Follower) Close() error {
 	f.running.Wait()
 
 	mayLackNames := f.hasNames.Load() || !f.wasRead.Load() || f.hasWrites()
-	if f.isServing.Load() && mayLackNames && !f.config.IsDown() {
+	if f.mayWrite.Load() && mayLackNames && !f.config.IsDown() {
 		if err := f.sync(context.Background()); err != nil {
 			f.config.Logger.Warn("can't update the store's record of revoked keys and of the settings in use", "error", err)
 		}

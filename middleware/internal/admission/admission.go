@@ -20,7 +20,6 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/setup/inuse"
-	"github.com/project-locks/gateway/internal/storage/nameset"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -57,7 +56,8 @@ type Admission struct {
 	Traffic  *traffic.Monitor   // detects failing routes and locked-out customers; may be nil
 	InUse    *inuse.Checker     // reports missing settings; may be nil
 
-	StoredNames *nameset.Follower // notified of each request; may be nil
+	// OnRequest, if not nil, is called for each request that passes the IP lists.
+	OnRequest func(isInProcess bool)
 
 	// OnCredential, if not nil, is called with each valid credential and the request's arrival time. It must not block.
 	OnCredential func(p auth.Principal, revoked bool, at time.Time)
@@ -96,6 +96,10 @@ func (a *Admission) Enter(c *fasthttp.RequestCtx) error {
 	a.findClient(c, r) // needed even with no IP lists, since a reload may add one mid-request
 	if err := a.checkLists(c, r, iplists.Lists{Blocked: a.blockedIPs()}); err != nil {
 		return err
+	}
+
+	if a.OnRequest != nil {
+		a.OnRequest(request.InProcessOf(c) != nil)
 	}
 	return a.checkInUse(r)
 }

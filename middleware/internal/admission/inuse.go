@@ -12,8 +12,6 @@ import (
 // checkInUse refuses a request if the gateway lacks a setting that other gateways on its store use.
 // Renewals and releases pass, so that the mistake costs no holder its lock.
 func (a *Admission) checkInUse(r *request.Record) error {
-	a.StoredNames.NoteServing() // an embedded gateway has no other way to know that it's serving
-
 	missing := a.InUse.Missing()
 	if len(missing) == 0 || r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() {
 		return nil
@@ -26,7 +24,7 @@ func (a *Admission) checkInUse(r *request.Record) error {
 // or 403 gives up its lock instead of retrying at another gateway.
 func (a *Admission) UnlessSettingIsMissing(err error) error {
 	for _, part := range a.InUse.Missing() {
-		if part == inuse.Registry || part == inuse.Policy {
+		if part.KnowsCallers {
 			return missingSettingProblem(part)
 		}
 	}
@@ -36,7 +34,7 @@ func (a *Admission) UnlessSettingIsMissing(err error) error {
 func missingSettingProblem(part inuse.Part) *request.Problem {
 	return &request.Problem{
 		Status: fasthttp.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Outcome: "not_applied",
-		Text: "This gateway refused the request because it was started without " + part.Variable + ", which gateways on its store have used. " +
-			"Its operator must set that variable; see the gateway's log.",
+		Text: "This gateway refused the request because it was started without " + part.Setting() + ", which " + part.Role + "s on its store have used. " +
+			"Its operator must set it; see the gateway's log.",
 	}
 }

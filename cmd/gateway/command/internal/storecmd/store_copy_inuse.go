@@ -28,7 +28,7 @@ func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) er
 	}
 
 	for _, part := range inuse.Recorded(names) {
-		fmt.Fprintf(progress, "note: Gateways on FROM have used %s, so gateways on TO must set it too.\n", part.Variable)
+		fmt.Fprintf(progress, "note: %s is in use on FROM, so %ss on TO must set it too.\n", part.Setting(), part.Role)
 	}
 	return nil
 }
