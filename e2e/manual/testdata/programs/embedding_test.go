@@ -183,8 +183,9 @@ func TestEmbedding_ReportRequiresTheLock(t *testing.T) {
 
 func TestEmbedding_ConsoleIsBehindTheAppsLogin(t *testing.T) {
 	t.Setenv("GATEWAY_ADMIN_HOSTS", "app.example.com")
+	t.Setenv("GATEWAY_ADMIN_PASSWORD", rand.Text())
 	a := startApp(t, addRoutes)
-	a.wantStatus(http.StatusOK, http.MethodGet, "/console/", http.Header{"Host": {"app.example.com"}, "X-Operator": {"ada"}})
+	a.wantStatus(http.StatusOK, http.MethodGet, "/console/", http.Header{"Host": {"app.example.com"}, "X-Operator": {"ada"}, "X-Forwarded-For": {"203.0.113.9"}})
 	a.wantStatus(http.StatusForbidden, http.MethodGet, "/console/", http.Header{"Host": {"app.example.com"}})
 }
 
