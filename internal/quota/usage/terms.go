@@ -11,8 +11,13 @@ import (
 )
 
 const (
-	maxTerms = 200_000 // rows in one month's record
-	maxPlans = 100     // plans that are listed for one project in one month
+	maxTerms    = 200_000 // rows in one month's record
+	maxPlans    = 100     // plans that are listed for one project in one month
+	maxVersions = 10      // versions that one row keeps
+
+	// finalBonus is added to Terms.Loaded for a file that was being served when the month ended, so that it beats all
+	// others. A separate field wouldn't do: 0.30.0 would overwrite those terms, or drop the field when it copies them.
+	finalBonus = 100 * 365 * 24 * time.Hour
 )
 
 // Terms is what a bill says about a project, apart from its usage.
@@ -23,7 +28,11 @@ type Terms struct {
 	CreditsPerMonth  int64       `json:"credits_per_month,omitempty"`
 	BillingDay       int         `json:"billing_day,omitempty"`
 	Plans            []PlanStart `json:"plans,omitempty"` // each plan of the month, oldest first; copies share the slice, so never modify it
-	Loaded           time.Time   `json:"loaded"`          // time at which a gateway loaded the file with these terms
+	Loaded           time.Time   `json:"loaded"`          // time at which a gateway loaded the file with these terms; see finalBonus
+
+	// Versions holds what each file said, best first, if the terms combine several. Without it, a value that an outdated
+	// file filled in would rank as the winner's own, and the result would depend on the order of writes.
+	Versions []Terms `json:"versions,omitempty"`
 }
 
 // PlanStart says when a project first had a plan in a month.
@@ -45,26 +54,59 @@ func JoinPlans(a, b []PlanStart) (joined []PlanStart) {
 	return joined
 }
 
-// merged combines two versions of a project's terms in one month. The file that was loaded later wins, whichever
-// gateway writes first. An omission never wins: another group of gateways may list the project only to revoke a key.
+// merged combines two records of a project's terms in one month. The best version wins, and the others fill in what it
+// omits. Neither the order of merges nor repeating one changes the result, which keeps a past month's bill the same.
 func (t Terms) merged(other Terms) Terms {
-	if cmp.Or(cmp.Compare(other.detail(), t.detail()), other.Loaded.Compare(t.Loaded)) >= 0 {
-		t, other = other, t
+	all := slices.Concat(t.versions(), other.versions())
+	slices.SortStableFunc(all, byPrecedence)
+
+	kept := all[:1]
+	result := all[0]
+	for _, version := range all[1:] {
+		isReplaced := func(better Terms) bool {
+			return better.Plan == version.Plan && better.filledFrom(version).billsLike(better)
+		}
+		if len(kept) < maxVersions && !slices.ContainsFunc(kept, isReplaced) {
+			kept = append(kept, version)
+			result = result.filledFrom(version)
+		}
 	}
-	t.Name = cmp.Or(t.Name, other.Name)
-	t.Plans = JoinPlans(other.Plans, t.Plans)
-	return t
+
+	result.Plans = JoinPlans(other.Plans, t.Plans)
+	if len(kept) > 1 {
+		result.Versions = kept
+		result.Loaded = result.Loaded.Add(time.Nanosecond) // in a tie, 0.30.0 would erase what was filled in
+	}
+	return result
 }
 
-// detail ranks terms with a plan above those with only limits, and those above terms with neither.
-func (t Terms) detail() int {
-	switch {
-	case t.Plan != "":
-		return 2
-	case t.RequestsPerMonth != 0 || t.CreditsPerMonth != 0 || t.BillingDay > 1:
-		return 1
+// versions returns what each file said, without the list of plans.
+func (t Terms) versions() []Terms {
+	if len(t.Versions) > 0 {
+		return t.Versions
 	}
-	return 0
+	t.Plans = nil
+	return []Terms{t}
+}
+
+// byPrecedence puts the file that was loaded last first. A version without a plan comes after all that have one, because
+// its limits aren't the plan's: another group of gateways may list the project only to revoke a key.
+func byPrecedence(a, b Terms) int {
+	if (a.Plan == "") != (b.Plan == "") {
+		return cmp.Compare(b.Plan, a.Plan)
+	}
+	return b.Loaded.Compare(a.Loaded)
+}
+
+// filledFrom returns t with its omissions filled in from other. Another plan's limits don't apply.
+func (t Terms) filledFrom(other Terms) Terms {
+	t.Name = cmp.Or(t.Name, other.Name)
+	if t.Plan == other.Plan {
+		t.RequestsPerMonth = cmp.Or(t.RequestsPerMonth, other.RequestsPerMonth)
+		t.CreditsPerMonth = cmp.Or(t.CreditsPerMonth, other.CreditsPerMonth)
+		t.BillingDay = cmp.Or(t.BillingDay, other.BillingDay)
+	}
+	return t
 }
 
 // billsLike reports whether t and other give the same bill.
@@ -107,6 +149,16 @@ func (r TermsRecord) Since(start time.Time) TermsRecord {
 		if terms.Plan != "" && strings.HasPrefix(key, projectKeyPrefix) {
 			terms.Plans = []PlanStart{{terms.Plan, start.UTC()}}
 		}
+		dated[key] = terms
+	}
+	return dated
+}
+
+// loadedAt returns a copy of a policy file's terms with the given Loaded time.
+func (r TermsRecord) loadedAt(loaded time.Time) TermsRecord {
+	dated := make(TermsRecord, len(r))
+	for key, terms := range r {
+		terms.Loaded = loaded
 		dated[key] = terms
 	}
 	return dated

@@ -38,19 +38,21 @@ func (m *Meter) SetTerms(file TermsRecord) {
 	t.enterMonth(now) // the previous file may have applied for the first seconds of a month
 
 	t.loaded = now
-	t.file = make(TermsRecord, len(file))
-	for key, terms := range file {
-		terms.Loaded = now
-		t.file[key] = terms
-	}
+	t.file = file.loadedAt(now)
 	t.add(Month.At(now), t.file.Since(now), now)
 }
 
-// enterMonth adds the current file to the current month, if that month is new. The caller holds mu.
+// enterMonth adds the current file to the current month, if that month is new, and marks it as a final file of the
+// month that ended. Every write comes here first, so the heartbeat holds back that month's bill until the mark is
+// stored. A gateway that stopped or crashed earlier leaves no mark. The caller holds mu.
 func (t *ownTerms) enterMonth(now time.Time) {
 	if month := Month.At(now); t.file != nil && t.months[month] == nil {
 		since := later(month.Start(), earlier(t.loaded, now)) // not the month's start if the clock was set back
 		t.add(month, t.file.Since(since), since)
+
+		if ended := Month.At(month.Start().Add(-time.Hour)); t.months[ended] != nil {
+			t.add(ended, t.file.loadedAt(t.loaded.Add(finalBonus)), since)
+		}
 	}
 }
 

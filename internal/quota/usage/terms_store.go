@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -33,12 +34,14 @@ func (stored storedTerms) decoded() TermsRecord {
 	return record
 }
 
-// changesFor returns the changes that merge own into the stored record. A restart with the same file needs none.
-func (stored storedTerms) changesFor(own TermsRecord) (changes []TermsChange) {
+// changesFor returns the changes that merge own into the stored record. A restart with the same file needs none. Once
+// the month has ended, even a version that gives the same bill is stored, because it may outrank one that has yet to arrive.
+func (stored storedTerms) changesFor(own TermsRecord, hasEnded bool) (changes []TermsChange) {
 	before := stored.decoded()
 	after := before.merged(own)
 	for _, key := range slices.Sorted(maps.Keys(after)) {
-		if old, exists := before[key]; !exists || !old.billsLike(after[key]) {
+		old, exists := before[key]
+		if !exists || !old.billsLike(after[key]) || (hasEnded && !bytes.Equal(encode(old), encode(after[key]))) {
 			changes = append(changes, TermsChange{Key: key, Old: stored[key], New: string(encode(after[key]))})
 		}
 	}
@@ -53,7 +56,7 @@ func mergeTerms(ctx context.Context, s Storage, month Period, own TermsRecord) (
 			return false, err
 		}
 
-		changes := stored.changesFor(own)
+		changes := stored.changesFor(own, !month.End().After(time.Now()))
 		hasChanged = hasChanged || len(changes) > 0
 		if applied, err := swapTerms(ctx, s, month, changes); err != nil || applied == len(changes) {
 			return hasChanged, err

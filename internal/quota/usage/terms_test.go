@@ -54,7 +54,8 @@ func TestTerms_LaterFileWinsUnlessItOmitsSomething(t *testing.T) {
 	}{
 		{name: "another plan", later: fileWith(Terms{Name: "store", Plan: "pro"}), want: "store pro 0 free:01-01 pro:01-02"},
 		{name: "another limit", later: fileWith(Terms{Name: "shop", Plan: "free", CreditsPerMonth: 9}), want: "shop free 9 free:01-01"},
-		{name: "no name", later: fileWith(Terms{Plan: "free"}), want: "shop free 0 free:01-01"},
+		{name: "no limit", later: fileWith(Terms{Name: "shop", Plan: "free"}), want: "shop free 5 free:01-01"},
+		{name: "no name", later: fileWith(Terms{Plan: "free"}), want: "shop free 5 free:01-01"},
 		{name: "no plan", later: fileWith(Terms{CreditsPerMonth: 9}), want: "shop free 5 free:01-01"},
 		{name: "no entry", later: TermsRecord{DefaultKey: {}}, want: "shop free 5 free:01-01"},
 	} {
@@ -73,6 +74,60 @@ func TestTerms_LaterFileWinsUnlessItOmitsSomething(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTerms_FileThatIsServedAtTheEndOfTheMonthWins(t *testing.T) {
+	const (
+		fleetWins  = "shop pro 0 pro:01-31 free:01-31"
+		canaryWins = "shop free 0 pro:01-31 free:01-31"
+	)
+	for _, c := range []struct {
+		name          string
+		fleet, canary time.Duration // how long after the month's end each one stops
+		want          string
+	}{
+		{name: "the canary stops just before", fleet: time.Minute, canary: -time.Millisecond, want: fleetWins},
+		{name: "the fleet stops before its next write", fleet: time.Millisecond, canary: -time.Second, want: fleetWins},
+		{name: "both serve, and the canary writes first", fleet: time.Minute, canary: time.Millisecond, want: canaryWins},
+		{name: "both serve, and the canary writes last", fleet: time.Millisecond, canary: time.Minute, want: canaryWins},
+		{name: "neither serves", fleet: -time.Second, canary: -time.Minute, want: canaryWins},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, s *server) {
+				end := at("2000-02-01 00:00")
+				serve := func(when string, file TermsRecord, stop time.Duration) {
+					time.Sleep(time.Until(at(when).Add(2 * time.Second)))
+					m := s.gateway()
+					m.SetTerms(file)
+					time.AfterFunc(time.Until(end.Add(stop)), func() { m.Close(t.Context()) })
+				}
+				serve("2000-01-31 23:55", onPro, c.fleet)
+				serve("2000-01-31 23:58", onFree, c.canary)
+
+				sleep(5 * time.Minute)
+				s.wantShop("2000-01", c.want)
+			})
+		})
+	}
+}
+
+func TestTerms_FinalFileCountsEvenIfItChangesNothingAtFirst(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		time.Sleep(time.Until(at("2000-01-31 23:58")))
+		distant := &server{t: t, lists: s.lists, storage: s.storage}
+		s.gateway().SetTerms(onPro)
+		sleep(time.Second)
+		distant.gateway().SetTerms(onFree)
+		sleep(time.Second)
+		s.gateway().SetTerms(onPro)
+
+		sleep(time.Minute)
+		distant.setDown(true) // so that it writes last
+		sleep(5 * time.Minute)
+		distant.setDown(false)
+		sleep(writeInterval)
+		s.wantShop("2000-01", "shop pro 0 pro:01-31 free:01-31")
+	})
 }
 
 func TestTerms_FirstRecordOfAMonthIsBackdated(t *testing.T) {
