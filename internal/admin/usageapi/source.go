@@ -30,6 +30,7 @@ type Source struct {
 // Reader reads usage. It's implemented by [usage.Meter].
 type Reader interface {
 	Read(context.Context, usage.Query) (usage.Result, error)
+	AwaitWrites(ctx context.Context, until time.Time)
 }
 
 // PastProjects returns the registered projects as they were in [since, end). See [registry.Registry.ProjectsDuring].
@@ -74,6 +75,7 @@ type report struct {
 }
 
 func (s Source) read(ctx context.Context, q Query) (report, error) {
+	s.Usage.AwaitWrites(ctx, q.Until)
 	result, err := s.Usage.Read(ctx, q.Query)
 	switch {
 	case err != nil:
