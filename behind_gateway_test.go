@@ -139,6 +139,11 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 		{name: "price", front: priced, want: twice, wantBill: bill{Requests: 2, Credits: 20}},
 		{name: "reported price", front: metered, line: "GET /a?cost=7", want: twice, wantBill: bill{Requests: 2, Credits: 14}},
 		{name: "failure", front: priced, line: "GET /a?fail=500", want: []int{500}, wantBill: bill{Requests: 1, Failed: 1}},
+		{
+			name: "errors leave the app's quota alone", front: priced, app: with("credits_per_day: 10", cheap), line: "GET /a?fail=404",
+			want: []int{404, 404, 404, 404}, wantBill: bill{Requests: 4},
+		},
+		{name: "priced error", front: metered, line: "GET /a?fail=404&cost=7", want: []int{404}, wantBill: bill{Requests: 1, Credits: 7}},
 		{name: "empty query", front: priced, line: "GET /a%20b??", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
 		{name: "rate limit", front: with("requests_per_hour: 2", free), want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1}},
 		{name: "caller's limit", front: with("caller_requests_per_day: 2", free), want: twiceThenLimited, wantBill: bill{Requests: 2, Limited: 1}},
@@ -166,7 +171,7 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 		{name: "changed URL, dearer in the app", front: cheap, app: priced, line: "GET /outer/a", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
 		{
 			name: "changed URL, dearer error", front: cheap, app: priced, line: "GET /outer/a?fail=404",
-			want: []int{404}, wantBill: bill{Requests: 1, Credits: 10},
+			want: []int{404}, wantBill: bill{Requests: 1},
 		},
 		{
 			name: "changed URL, reported price", front: with("credits_per_day: 18", metered), line: "GET /outer/a?cost=7",
@@ -179,7 +184,7 @@ func TestBehindAGateway_CountsEachRequestOnce(t *testing.T) {
 
 		{name: "the app checks credentials", front: priced, app: "routes: {/: {auth: service_role}}", want: []int{403, 403}},
 		{name: "a guard refuses", front: priced, line: "GET /guarded", want: []int{403, 403}},
-		{name: "a handler refuses", front: priced, line: "GET /a?fail=429", want: []int{limited}, wantBill: bill{Requests: 1, Credits: 10}},
+		{name: "a handler refuses", front: priced, line: "GET /a?fail=429", want: []int{limited}, wantBill: bill{Requests: 1}},
 		{name: "middleware replaces a refusal", front: priced, line: "GET /guarded?fallback=1", want: twice, wantBill: bill{Requests: 2, Credits: 20}},
 		{
 			name: "only the app has a request quota", front: priced, app: with("requests_per_day: 2", priced),

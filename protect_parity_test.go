@@ -51,6 +51,9 @@ routes:
 func addAPI(app *fiber.App) {
 	app.All("/*", func(c *fiber.Ctx) error {
 		if status := c.QueryInt("fail"); status > 0 {
+			if cost := c.Query("cost"); cost != "" {
+				c.Set("X-Cost", cost)
+			}
 			return fiber.NewError(status, "secret")
 		}
 
@@ -158,6 +161,8 @@ func parityCases() []parityCase {
 		{name: "not billable", line: "GET /free", role: service, wantStatus: 200},
 		{name: "fixed cost", line: "GET /fixed", role: service, wantStatus: 200, wantBill: bill{Requests: 1, Credits: 3}},
 		{name: "failure is free", line: "GET /fixed?fail=500", role: service, wantStatus: 500, wantBill: bill{Requests: 1, Failed: 1}},
+		{name: "client's error is free", line: "GET /fixed?fail=404", role: service, wantStatus: 404, wantBill: bill{Requests: 1}},
+		{name: "priced error", line: "GET /by-header?fail=404&cost=2", role: service, wantStatus: 404, wantBill: bill{Requests: 1, Credits: 2}},
 		{name: "cost header", line: "GET /by-header?cost=9", role: service, wantStatus: 200, wantBill: bill{Requests: 1, Credits: 9}},
 		{name: "echoed cost header", line: "GET /by-header?cost=9", role: service, headers: []string{"X-Cost", "0"}, wantStatus: 200, wantBill: bill{Requests: 1, Credits: 9}},
 		{name: "cost field", line: "GET /by-field", role: service, wantStatus: 200, wantBill: bill{Requests: 1, Credits: 7}},

@@ -76,8 +76,9 @@ func TestCredits_ResponseDecidesTheCost(t *testing.T) {
 		want    int
 	}{
 		{"/scrape", nil, 5},
-		{"/scrape?status=404", nil, 5},
-		{"/scrape?status=429", nil, 5},
+		{"/scrape?status=404", nil, 0},
+		{"/scrape?status=429", nil, 0},
+		{"/scrape?status=404&cost=2", nil, 2},
 		{"/scrape?status=500", nil, 0},
 		{"/scrape?status=503&cost=2", nil, 2},
 		{"/scrape?cost=0", nil, 0},

@@ -22,11 +22,14 @@ func TestPrice_Charge(t *testing.T) {
 		want     int64
 	}{
 		"a success":                     {fixed, Response{Status: 200}, 100},
-		"the client's error":            {fixed, Response{Status: 499}, 100},
+		"the client's error":            {fixed, Response{Status: 400}, 0},
+		"a redirect":                    {fixed, Response{Status: 301}, 100},
+		"the last status below errors":  {fixed, Response{Status: 399}, 100},
 		"the API's error":               {fixed, Response{Status: 500}, 0},
 		"a header":                      {byHeader, Response{Status: 200, Numbers: found(7)}, 7},
 		"a header in an error":          {byHeader, Response{Status: 500, Numbers: found(7)}, 7},
-		"no header in a client's error": {byHeader, Response{Status: 400}, 100},
+		"no header in a client's error": {byHeader, Response{Status: 429}, 0},
+		"a header in a client's error":  {byHeader, Response{Status: 404, Numbers: found(7)}, 7},
 
 		"a field":                      {byField, Response{Status: 200, Numbers: found(0)}, 0},
 		"a field in an error":          {byField, Response{Status: 500, Numbers: found(3)}, 3},

@@ -27,7 +27,7 @@ import (
 // startChargingGateway starts a gateway that audits every request and charges 5 credits for it.
 func startChargingGateway(t *testing.T, upstream string) (g *gateway, key string) {
 	g = startGateway(t, upstream, func(s *configs.Settings) { s.AuditForwarded = configs.AuditAll })
-	g.setPolicy("routes: {/: {cost: 5}}")
+	g.setPolicy("routes: {/: {cost: 5, cost_header: X-Cost}}")
 
 	meter := usage.Start(usage.Config{Storage: usage.InMemory(), Allowed: func(uuid.UUID) usage.Allowance { return usage.Allowance{} }})
 	t.Cleanup(func() { meter.Close(context.Background()) })
@@ -203,6 +203,7 @@ func TestLoop_ReflectedHeadersCauseNo5xxOrFreeCall(t *testing.T) {
 			w.Header()[strings.ReplaceAll(name, "_", "-")] = values
 		}
 		maps.Copy(w.Header(), r.URL.Query())
+		w.Header().Set("X-Cost", "5")
 		w.WriteHeader(http.StatusBadRequest)
 	}))
 
@@ -217,7 +218,7 @@ func TestLoop_ReflectedHeadersCauseNo5xxOrFreeCall(t *testing.T) {
 		} {
 			response := g.do(request)
 			if credits := g.creditsFor(response); response.StatusCode != http.StatusBadRequest || response.body != "" || credits != 5 {
-				t.Errorf("%q: got status %d and body %q for %d credits, want the API's empty 400 for 5",
+				t.Errorf("%q: got status %d and body %q for %d credits, want the API's empty 400 for its price of 5",
 					strings.Replace(request, key, "KEY", 1), response.StatusCode, response.body, credits)
 			}
 		}
