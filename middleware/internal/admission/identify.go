@@ -2,6 +2,7 @@ package admission
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/valyala/fasthttp"
 
@@ -21,7 +22,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *request.Record, route po
 	case configs.ProxyAuthOff:
 		return nil
 	case policy.AuthDeny:
-		return errDenied
+		return request.Forbidden(fmt.Sprintf("This path is closed to %.20s requests.", r.Method)) // other methods may be open
 	}
 
 	// On a key_only route, a fenced request must include the route's key. Otherwise CheckFence would fall back to the

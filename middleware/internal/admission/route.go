@@ -19,7 +19,7 @@ import (
 const contactProvider = " Contact the API provider if you need access."
 
 var (
-	errDenied    = request.Forbidden("This path is closed to all callers.")
+	errDenied    = request.Forbidden("This path is closed to requests with this method.")
 	errSuspended = request.Forbidden("This project is suspended." + contactProvider)
 	errUnlisted  = request.Forbidden("This project isn't on the gateway's list of allowed projects." + contactProvider)
 	errRemoved   = request.Forbidden("This project was removed." + contactProvider)

@@ -102,7 +102,7 @@ func (p *Proxy) explainWebSocket(c *fasthttp.RequestCtx, routes *routes, refusin
 
 	explained := *problem
 	isDenied := refusing.Auth == policy.AuthDeny && p.admission.PermitIP(c, r, &refusing.Effective) == nil
-	if isDenied { // the usual text, "closed to all callers", would contradict the hint
+	if isDenied { // the usual text, "closed to GET requests", would contradict the hint
 		explained.Text = "This path is closed to WebSockets."
 	}
 

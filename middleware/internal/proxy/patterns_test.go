@@ -62,7 +62,7 @@ func TestPatterns_PathOpenToGETIsNotCalledClosedToAll(t *testing.T) {
 
 	for path, want := range map[string]string{
 		"/feed":        `"This path is closed to WebSockets. A plain GET request to this path would be allowed`,
-		"/other":       `"This path is closed to all callers."`,
+		"/other":       `"This path is closed to GET requests."`,
 		"/office/feed": `"The IP address`,
 	} {
 		r := g.get(path, "Connection: Upgrade", "Upgrade: websocket")
