@@ -32,7 +32,8 @@ type BillLine struct {
 	CreditsPerMonth  int64 `json:"credits_per_month"`  // 0 if there is no limit
 }
 
-// PlanStart is the first day of the month on which a project had a plan.
+// PlanStart is the first day of the month on which a project had a plan. It doesn't show a return to a plan or a
+// removal, so prorating needs [Client.Changes].
 type PlanStart struct {
 	Plan  string    `json:"plan"`
 	Since time.Time `json:"since"` // midnight UTC
@@ -47,7 +48,8 @@ type Gap struct {
 }
 
 // Bill returns a month's final bill. The error is [ErrUnavailable] as long as a retry could give a better one: until
-// the month has ended, during an outage, and for up to an hour after a gateway crashed.
+// the month has ended, during an outage, and for up to an hour after a gateway crashed. Just after the month's end, it
+// waits a few seconds for the other gateways' usage.
 func (c *Client) Bill(ctx context.Context, year int, month time.Month) (Bill, error) {
 	return c.bill(ctx, fmt.Sprintf("%04d-%02d", year, int(month)))
 }

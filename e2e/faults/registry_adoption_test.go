@@ -104,9 +104,11 @@ func (r *registryRound) tryToReviveKeys(gateway int) {
 	}
 }
 
-// adoptAgain acts like a program replaying an export: it registers the customer, even a removed one, and adopts its key.
+// adoptAgain acts like a program replaying an export: it registers or restores the customer, and adopts its key.
 func (r *registryRound) adoptAgain(gateway int, c customer) {
-	r.manage(gateway, register(c.project), nil)
+	if signUp := register(c.project); r.manage(gateway, signUp, nil) == http.StatusConflict {
+		r.manage(gateway, call{method: http.MethodPost, path: signUp.path + "/restore", body: signUp.body}, nil)
+	}
 	r.manage(gateway, adoption(c.project, c.key), nil)
 }
 

@@ -49,7 +49,11 @@ func (a *apiCheck) registry(t *testing.T) {
 	for _, name := range []string{"changeProject", "getProject", "getQuota", "issueKey", "expireKey", "revokeKey", "listKeys"} {
 		a.send(manager, name, calls[name], 404)
 	}
-	a.send(manager, "removeProject", fixture.RegistryCalls(uuid.NewString(), "")["removeProject"], 404)
+	for _, name := range []string{"removeProject", "restoreProject"} {
+		a.send(manager, name, fixture.RegistryCalls(uuid.NewString(), "")[name], 404)
+	}
+	a.send(manager, "createProject", calls["createProject"], 409)
+	a.send(manager, "restoreProject", calls["restoreProject"], 200)
 }
 
 func (a *apiCheck) registryErrors(t *testing.T) {

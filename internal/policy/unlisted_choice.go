@@ -56,9 +56,11 @@ func (p *parser) requireUnlistedChoice() {
 			`or list every project in use, including those that only hold locks, and add "unlisted_projects: deny"`, hazard)
 }
 
-// HasQuota reports whether a plan has a daily or monthly quota, including an inherited one. The empty name stands for a
-// project without a plan.
-func (p *Policy) HasQuota(plan string) bool { return coverageOf(p.ExplainPlan(plan)) == coversUsage }
+// HasQuota reports whether a project with this plan and these limits of its own has a daily or monthly quota, including
+// an inherited one. The plan may be empty.
+func (p *Policy) HasQuota(plan string, own Limits) bool {
+	return coverageOf(p.explainLimits(plan, own)) == coversUsage
+}
 
 // planCoverage returns the coverage of a plan's limits, including inherited ones. The name may be empty.
 func (p *Policy) planCoverage(name string) coverage {

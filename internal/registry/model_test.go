@@ -164,7 +164,7 @@ func (s *simulation) restore() {
 // call makes a random call and compares its result with the model's.
 func (s *simulation) call(g *gateway, losesReply bool) {
 	id := uuid.UUID{0xa0, pick[byte](s, 0, 1, 2, 3)}
-	call := pick(s, s.create, s.create, s.rename, s.suspend, s.remove, s.issue, s.issue, s.revoke, s.revokeSigned)
+	call := pick(s, s.create, s.create, s.restoreProject, s.rename, s.suspend, s.remove, s.issue, s.issue, s.revoke, s.revokeSigned)
 
 	g.link.losesReply.Store(losesReply)
 	defer g.link.losesReply.Store(false)
@@ -189,15 +189,34 @@ func (s *simulation) create(g *gateway, id uuid.UUID) (func() string, error) {
 	name := pick(s, "a", "A", "b", "c", "d", "e")
 	s.note("create %s as %s", id, name)
 	return func() string {
-		switch {
-		case s.model.has(id) && s.model.projects[id].name == name && !s.model.projects[id].suspended:
-			return "ok"
-		case s.model.has(id) || s.model.isTaken(name, id):
+		if s.model.projects[id].removed {
 			return "conflict"
 		}
-		s.model.projects[id] = modelProject{name: name, revokesSigned: s.model.projects[id].revokesSigned}
-		return "ok"
+		return s.model.register(id, name)
 	}, g.create(id, fmt.Sprintf(`{"name": %q}`, name))
+}
+
+func (s *simulation) restoreProject(g *gateway, id uuid.UUID) (func() string, error) {
+	name := pick(s, "a", "A", "b", "c", "d", "e")
+	s.note("restore %s as %s", id, name)
+	_, err := g.Restore(s.t.Context(), author, id, fmt.Appendf(nil, `{"name": %q}`, name))
+	return func() string {
+		if _, known := s.model.projects[id]; !known {
+			return "not found"
+		}
+		return s.model.register(id, name)
+	}, err
+}
+
+func (m model) register(id uuid.UUID, name string) (outcome string) {
+	switch {
+	case m.has(id) && m.projects[id].name == name && !m.projects[id].suspended:
+		return "ok"
+	case m.has(id) || m.isTaken(name, id):
+		return "conflict"
+	}
+	m.projects[id] = modelProject{name: name, revokesSigned: m.projects[id].revokesSigned}
+	return "ok"
 }
 
 // updateModel returns the model function for a call that requires a registered project.

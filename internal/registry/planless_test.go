@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -87,4 +88,43 @@ func TestCreate_StaysRepeatableAfterPlansGetQuotas(t *testing.T) {
 			t.Errorf("repeating a sign-up without a plan: got %v, want success", err)
 		}
 	})
+}
+
+func TestPatch_RefusesToTakeAwayTheLastQuota(t *testing.T) {
+	const (
+		selling = "default: {requests_per_minute: 5}\nplans: {free: {requests_per_day: 100}, pro: {credits_per_month: 900}}\n"
+		onPro   = `{"plan": "pro"}`
+		cancel  = `{"plan": null}`
+	)
+	for _, c := range []struct {
+		name, file, entry, patch string
+		isRefused                bool
+	}{
+		{name: "the plan", entry: onPro, patch: cancel, isRefused: true},
+		{name: "null as a confirmation", entry: onPro, patch: `{"plan": null, "credits_per_month": null}`, isRefused: true},
+		{name: "with a suspension, which can be lifted", entry: onPro, patch: `{"plan": null, "suspended": "fully"}`, isRefused: true},
+		{name: "its own quota", entry: `{"credits_per_day": 5}`, patch: `{"credits_per_day": null}`, isRefused: true},
+		{name: "an earlier unlimited", entry: `{"plan": "pro", "requests_per_day": "unlimited"}`, patch: cancel, isRefused: true},
+		{name: "a plan that the file has lost", entry: `{"plan": "gold"}`, patch: cancel, isRefused: true},
+
+		{name: "confirmed", entry: onPro, patch: `{"plan": null, "credits_per_month": "unlimited"}`},
+		{name: "another plan", entry: onPro, patch: `{"plan": "free"}`},
+		{name: "its own quota remains", entry: `{"plan": "pro", "credits_per_day": 5}`, patch: cancel},
+		{name: "the plan remains", entry: `{"plan": "pro", "credits_per_month": 5}`, patch: `{"credits_per_month": null}`},
+		{name: "it never had one", entry: cancel, patch: `{"name": "acme", "plan": null}`},
+		{name: "it was unlimited", entry: `{"plan": "pro", "credits_per_month": "unlimited"}`, patch: `{"plan": null, "credits_per_month": null}`},
+		{name: "the default has one", file: "default: {credits_per_day: 5}\nplans: {pro: {credits_per_month: 900}}", entry: onPro, patch: cancel},
+		{name: "a plan has none", file: "plans: {pro: {credits_per_month: 900}, staff: {}}", entry: onPro, patch: cancel},
+		{name: "routes need a plan", file: selling + "routes: {/: {auth: {roles: [service_role], plans: [pro]}}}", entry: onPro, patch: cancel},
+	} {
+		inBubble(t, func(t *testing.T, db *table) {
+			earlier := start(t, db, "plans: {pro: {}, gold: {}}")
+			earlier.must(earlier.create(acme, c.entry))
+
+			err := start(t, db, cmp.Or(c.file, selling)).patch(acme, c.patch)
+			if (err != nil) != c.isRefused || (err != nil && (outcome(err) != "invalid" || !strings.Contains(err.Error(), `"unlimited"`))) {
+				t.Errorf("%s: patching %s with %s: got error %v, want a refusal that names the way out: %t", c.name, c.entry, c.patch, err, c.isRefused)
+			}
+		})
+	}
 }

@@ -43,6 +43,7 @@ var routineEvents = []struct {
 	{"a customer's entry is deleted", (*business).deleteEntry},
 	{"the limits of the plans and the default change", (*business).editLimits},
 	{"the file is rolled back", (*business).rollBack},
+	{"a canary serves an outdated file", (*business).runCanary},
 	{"a registered customer is added or changed", (*business).register},
 	{"a registered customer is removed", (*business).unregister},
 	{"the file is imported", (*business).importFile},
@@ -52,7 +53,8 @@ var routineEvents = []struct {
 }
 
 // TestBill_PastMonthNeverChanges runs a business through three months of routine events. The first bill that any gateway
-// returns for a past month must list the plans that customers had, and every later one must be identical.
+// returns for a past month must list the plans that customers had, with the plan and limits that were being sold when the
+// month ended. Every later one must be identical.
 func TestBill_PastMonthNeverChanges(t *testing.T) {
 	for seed := *monthsSeed; seed < *monthsSeed+*monthsScenarios; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -82,8 +84,8 @@ func TestBill_PastMonthNeverChanges(t *testing.T) {
 	}
 }
 
-// business runs four gateways on one store: two with the customers' policy file, one with another team's file, and
-// an app without a policy.
+// business runs five gateways on one store: two with the customers' policy file, one with another team's file, an app
+// that only names the plans, and an app without a policy.
 type business struct {
 	t        *testing.T
 	random   *rand.Rand
@@ -95,13 +97,17 @@ type business struct {
 	registered map[uuid.UUID]string // each registered customer's plan; empty once it's removed
 
 	had   map[string]map[uuid.UUID][]string // by month, each customer's plans as "plan:date"
+	final map[string]map[uuid.UUID]string   // by month, each remaining customer's last plan and its monthly limits
 	bills map[string]string                 // by month, the first bill
 }
 
 const (
 	sellingGateways = 2
 	otherTeam       = 2 // index of the gateway with otherTeamsFile
-	allGateways     = 4
+	appWithPlans    = 3 // index of the gateway with appsFile
+	allGateways     = 5
+
+	appsFile = "unlisted_projects: allow\nplans: {free: {}, pro: {}, max: {}}"
 )
 
 // otherTeamsFile lists a customer without its name and plan.
@@ -122,6 +128,13 @@ func (f policyFile) String() string {
 		fmt.Fprintf(&text, "%s: {plan: %s, %s}, ", id, e.plan, e.fields)
 	}
 	return text.String() + "}"
+}
+
+// termsOf returns a plan with its monthly requests and credits.
+func (f policyFile) termsOf(plan string) string {
+	requests := map[string]int{"free": f.limit, "pro": f.limit, "max": 10 * f.limit}
+	credits := map[string]int{"pro": f.limit}
+	return fmt.Sprintf("%s %d %d", plan, requests[plan], credits[plan])
 }
 
 // flakyDB is a store that can be down.
@@ -154,7 +167,7 @@ func newBusiness(t *testing.T, seed uint64) *business {
 	b := &business{
 		t: t, random: rand.New(rand.NewPCG(seed, 1)), store: &flakyDB{DB: kv.InMemory()},
 		files: []policyFile{{limit: 100, entries: map[uuid.UUID]entry{}}}, registered: map[uuid.UUID]string{},
-		had: map[string]map[uuid.UUID][]string{}, bills: map[string]string{},
+		had: map[string]map[uuid.UUID][]string{}, final: map[string]map[uuid.UUID]string{}, bills: map[string]string{},
 	}
 
 	opened, err := boltstore.OpenRegistry(filepath.Join(t.TempDir(), "registry.db"), false)
@@ -186,6 +199,8 @@ func (b *business) fileOf(gateway int) *policy.Policy {
 		return parsePolicy(b.t, b.file().String())
 	case gateway == otherTeam:
 		return parsePolicy(b.t, otherTeamsFile)
+	case gateway == appWithPlans:
+		return parsePolicy(b.t, appsFile)
 	}
 	return nil
 }
@@ -284,14 +299,36 @@ func (b *business) rollBack() {
 	b.reload(func(f *policyFile) { *f = b.files[b.random.IntN(len(b.files))] })
 }
 
+// runCanary starts and stops a gateway with an earlier file, while the others keep theirs.
+func (b *business) runCanary() {
+	const lifetime = 3 * time.Second
+	if usage.Month.At(time.Now()) != usage.Month.At(time.Now().Add(lifetime)) { // its file would be a final one
+		return
+	}
+
+	// Have the month's record begin, or the canary's plans would be backdated.
+	b.store.isDown.Store(false)
+	b.must(b.gateways[0].Flush(b.t.Context()))
+
+	outdated := b.files[b.random.IntN(len(b.files))]
+	canary := b.start(allGateways)
+	canary.SetTerms(TermsOf(parsePolicy(b.t, outdated.String())))
+	b.notePlansIn(outdated)
+	time.Sleep(lifetime)
+	b.stop(canary)
+}
+
 func (b *business) register() {
 	id, plan := b.inRegistry(), b.anyPlan()
 	body := fmt.Appendf(nil, `{"name": "name-%d", "plan": %q}`, b.random.Uint32(), plan)
 
 	var err error
-	if b.registered[id] == "" {
+	switch current, isKnown := b.registered[id]; {
+	case !isKnown:
 		_, _, err = b.registry.Create(b.t.Context(), registry.Author{}, id, body)
-	} else {
+	case current == "":
+		_, err = b.registry.Restore(b.t.Context(), registry.Author{}, id, body)
+	default:
 		_, err = b.registry.Patch(b.t.Context(), registry.Author{}, id, body)
 	}
 	b.must(err)
@@ -335,10 +372,21 @@ func (b *business) move() {
 	b.startAll()
 }
 
-// notePlans adds each customer's current plan to the month's tally.
+// notePlans adds each customer's current plan to the month's tally, and as its final one so far.
 func (b *business) notePlans() {
+	final := map[uuid.UUID]string{}
+	for id, plan := range b.notePlansIn(b.file()) {
+		if plan != "" {
+			final[id] = b.file().termsOf(plan)
+		}
+	}
+	b.final[time.Now().UTC().Format(monthLayout)] = final
+}
+
+// notePlansIn adds the plans that customers have on a gateway with this file to the month's tally, and returns them.
+func (b *business) notePlansIn(file policyFile) map[uuid.UUID]string {
 	current := map[uuid.UUID]string{}
-	for id, e := range b.file().entries {
+	for id, e := range file.entries {
 		current[id] = e.plan
 	}
 	maps.Copy(current, b.registered)
@@ -353,6 +401,7 @@ func (b *business) notePlans() {
 			b.had[month][id] = append(had, plan+":"+time.Now().UTC().Format(time.DateOnly))
 		}
 	}
+	return current
 }
 
 // checkBills asks a random gateway for the bill of each past month.
@@ -389,6 +438,11 @@ func (b *business) checkPlans(source Source, month string) {
 	for _, line := range bill.Lines {
 		if len(line.Plans) > 0 {
 			got[line.ProjectID] = strings.Fields(plans(line))
+		}
+
+		terms := fmt.Sprintf("%s %d %d", line.Plan, line.RequestsPerMonth, line.CreditsPerMonth)
+		if want, remains := b.final[month][line.ProjectID]; remains && terms != want {
+			b.t.Fatalf("the bill for %s gives %s the plan and limits %q, but the month ended with %q", month, line.ProjectID, terms, want)
 		}
 	}
 	if !maps.EqualFunc(got, b.had[month], slices.Equal) {

@@ -50,7 +50,7 @@ func TestKeyImport_MakesOnlyTheNeededChanges(t *testing.T) {
 	}
 
 	s.Succeeds("project remove initech", "issued and adopted keys")
-	first.Succeeds("key import -", "projects: 0 to create keys: 0 to adopt, 1 to change", "stay that way (lines 2, 3)", "removed projects are skipped (line 5)")
+	first.Succeeds("key import -", "projects: 0 to create keys: 0 to adopt, 1 to change", "stay that way (lines 2, 3)", "removed projects are skipped", "with its signed keys (line 5)")
 	s.With("LOCKS_KEY", clitest.OldKey+"1").Fails("locks", "401")
 	s.With("LOCKS_KEY", clitest.OldKey+"2").Fails("locks", "401")
 }

@@ -24,6 +24,7 @@ import (
 var managerCommands = []string{
 	"project add acme --id " + cli.ExampleProject, "project set " + cli.ExampleProject + " plan=pro", "project suspend " + cli.ExampleProject,
 	"project resume " + cli.ExampleProject, "project remove " + cli.ExampleProject, "project show " + cli.ExampleProject, "project changes",
+	"project restore " + cli.ExampleProject,
 	"key issue " + cli.ExampleProject, "key revoke " + cli.ExampleProject + " key_1", "key revoke " + cli.ExampleProject + " key_1 --in 1h",
 }
 

@@ -63,6 +63,15 @@ var Commands = []cli.Command{
 		Variables: manager.Variables,
 	},
 	{
+		Name: "project restore", Args: "UUID [FIELD=VALUE...]",
+		Takes:     cli.Trimmed(cli.AnyMore, "project's UUID"),
+		Action:    manager.Command(cli.WithFlags((*planFlags).declare, projectRestore)),
+		Summary:   "bring back a removed project",
+		Example:   "gateway project restore " + cli.ExampleProject + " name=acme plan=free",
+		Details:   needsRegistry + projectRestoreDetails,
+		Variables: manager.Variables,
+	},
+	{
 		Name: "project show", Args: "NAME", Suggest: manager.SuggestProjects,
 		Takes:     cli.Trimmed(0, manager.ProjectArgument),
 		Action:    manager.Command(cli.WithFlags((*showFlags).declare, projectShow)),
@@ -98,4 +107,10 @@ their limits with gateway policy explain. See docs/policy.md.
 const projectAddDetails = `
 FIELD is plan, billing_day, or a limit like requests_per_minute. The command
 fails if the name is already taken. With --id, it's idempotent.
+`
+
+const projectRestoreDetails = `
+The project gets only the fields that you give, so a suspension ends. To see its
+former fields, run gateway project changes UUID. Its signed keys work again,
+unless they were revoked by id. Its issued and adopted keys stay revoked.
 `

@@ -48,6 +48,33 @@ func TestProject_Lifecycle(t *testing.T) {
 	s.Succeeds("project changes "+id, "support-1 "+id+" - max_leases=7 name=acme plan=free", "removed=true", "revoked=true")
 }
 
+func TestProjectRestore_IsTheOnlyWayBack(t *testing.T) {
+	_, s := clitest.StartRegistry(t, app, nil)
+	id := s.Word("project add acme plan=free")
+	signed := s.With("LOCKS_KEY", s.Word("key create --project "+id))
+	issued := s.With("LOCKS_KEY", s.Word("key issue acme --permissions locks.manage"))
+	s.Succeeds("project suspend acme")
+	s.Succeeds("project remove acme")
+
+	s.Fails("project add acme plan=free --id "+id, "409", "gateway project restore")
+	signed.Fails("locks", "403")
+	s.Fails("project restore acme", "a removed project must be specified by UUID")
+	s.Fails("project restore "+uuid.NewString(), "404", "nothing to restore")
+	s.Fails("project restore "+id+" plan=free --no-plan", "either a plan or --no-plan")
+
+	for range 2 {
+		s.Succeeds("project restore "+id+" name=acme plan=free", "Restored project "+id+": name=acme plan=free")
+	}
+	s.Fails("project restore "+id+" name=other plan=free", "409")
+	signed.Succeeds("locks")
+	issued.Fails("locks", "401")
+
+	s.Succeeds("project set acme max_leases=7")
+	if out := s.Succeeds("project changes acme", "name=acme plan=free restored=true"); strings.Count(out, "restored") != 1 {
+		t.Errorf("gateway project changes: want one restoration, got\n%s", out)
+	}
+}
+
 func TestProjectShow_ListsRouteLimitsAndTheirSource(t *testing.T) {
 	_, s := clitest.StartRegistry(t, app, map[string]string{"GATEWAY_POLICY_FILE": clitest.WritePolicy(t, `
 routes: {/a: {auth: required}, /b: {auth: required}, /c: {auth: required}}
