@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// These headers give the API's /loop endpoint the gateway's URL and a key to call it with.
+// These headers give the API's /loop and /app endpoints a URL to pass the request on to, and a key to call it with.
 const (
 	callbackHeader    = "X-Callback"
 	callbackKeyHeader = "X-Callback-Key"
@@ -44,7 +44,7 @@ func serveAPI(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(w, rand.Reader) // until the gateway disconnects
 	case "/imports/7", "/uploads":
 		_, _ = io.Copy(io.Discard, r.Body) // fails if the gateway aborts the upload
-	case "/loop":
+	case "/loop", "/app":
 		(&httputil.ReverseProxy{Rewrite: callBack}).ServeHTTP(w, r)
 	case "/answer":
 		fmt.Fprint(w, `{"input_tokens":4,"output_tokens":2}`)

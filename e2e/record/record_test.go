@@ -30,6 +30,7 @@ func TestRecord(t *testing.T) {
 	t.Logf("building commit %s", commit)
 	program, err := harness.BinaryAt(commit)
 	must(t, err)
+	app := fixture.BuildApp(t, harness.SourceAt(t, commit))
 	stores := []store{localStore(t), redisStore(t), postgresStore(t)}
 	source := interruptedStore(t, program)
 	for _, s := range stores {
@@ -41,7 +42,7 @@ func TestRecord(t *testing.T) {
 	recorded := make([]files, len(stores))
 	group := harness.Together(t)
 	for i, s := range stores {
-		group.Run(s.name, func(t *testing.T) { recorded[i] = record(t, program, s) })
+		group.Run(s.name, func(t *testing.T) { recorded[i] = record(t, program, app, s) })
 	}
 	group.Wait()
 	if t.Failed() {
@@ -60,10 +61,11 @@ func TestRecord(t *testing.T) {
 
 // recording is one run of the scenario on one store.
 type recording struct {
-	t     *testing.T
-	g     *harness.Gateway
-	fleet *fixture.RegistryFleet
-	dir   string // the gateway's working directory, which holds its policy
+	t      *testing.T
+	g      *harness.Gateway
+	fleet  *fixture.RegistryFleet
+	dir    string // the gateway's working directory, which holds its policy
+	policy string // the final policy
 
 	leases   []*lease     // the content of leases.json
 	records  object       // the content of records.json
@@ -74,9 +76,10 @@ type recording struct {
 }
 
 // record runs the scenario and returns the store's fixtures.
-func record(t *testing.T, program string, s store) files {
+func record(t *testing.T, program, app string, s store) files {
 	r := start(t, program, s)
 
+	r.changePlans()
 	r.leaked = r.fillRegistry()
 	r.listRegistry()
 	r.holdLocks()
@@ -90,6 +93,10 @@ func record(t *testing.T, program string, s store) files {
 	r.forwardInLoop()
 	r.loseResponse()
 	r.failToConnect()
+	var appLog string
+	if s.isShared {
+		appLog = r.callApp(app)
+	}
 	r.floodWithErrors()
 	r.stallDownload() // takes long enough for the gateway to write all usage so far
 
@@ -104,7 +111,7 @@ func record(t *testing.T, program string, s store) files {
 	time.Sleep(35 * time.Second)
 	r.listRecords()
 	r.g.Kill()
-	r.files["audit.jsonl"] = r.g.Stdout.String()
+	r.files["audit.jsonl"] = r.g.Stdout.String() + appLog
 	s.save(r)
 	r.findStampKey()
 
@@ -122,8 +129,8 @@ func record(t *testing.T, program string, s store) files {
 func start(t *testing.T, program string, s store) *recording {
 	api := startAPI(t)
 	policy := strings.ReplaceAll(harness.ReadFile(t, "testdata/policy.yaml"), "API_ADDRESS", strings.TrimPrefix(api, "http://"))
-	dir := filepath.Dir(harness.WriteFile(t, "policy.yaml", policy))
-	r := &recording{t: t, dir: dir, records: object{"policy": policy}, files: files{}}
+	dir := filepath.Dir(harness.WriteFile(t, "policy.yaml", firstPolicy(policy)))
+	r := &recording{t: t, dir: dir, policy: policy, records: object{"policy": policy}, files: files{}}
 
 	fleet, settings := fixture.NewEmptyFleet(t, s.url, s.registryURL)
 	settings["GATEWAY_POLICY_FILE"] = "policy.yaml" // relative, because the recorded warnings include this path

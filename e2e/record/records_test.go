@@ -4,7 +4,10 @@ import (
 	"encoding/json"
 	"net/http"
 	"regexp"
+	"slices"
 	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
 )
@@ -20,14 +23,19 @@ func (r *recording) adminRows(path string) (rows []json.RawMessage) {
 
 // listRecords records the admin listener's responses.
 func (r *recording) listRecords() {
-	var usage, callers []json.RawMessage
+	var usage, callers, bill []json.RawMessage
 	for _, project := range projects {
 		usage = append(usage, r.adminRows("/usage?by=hour&project="+project.String())...)
 		callers = append(callers, r.adminRows("/usage?by=caller&project="+project.String())...)
 	}
+	for _, project := range slices.Concat(projects, []uuid.UUID{former}) {
+		bill = append(bill, r.adminRows("/usage?month=this&project="+project.String())...)
+	}
 	r.records["usage"] = usage
 	r.records["callers"] = callers
-	r.records["in_use"] = []string{"registry"}
+	r.records["bill"] = bill
+	r.records["plan_credits"] = object{"pro": 20}
+	r.records["in_use"] = []string{"registry", "policy"}
 	r.records["remembered"] = []object{{"project": billing, "key_id": "leaked"}}
 
 	for _, list := range []string{"jobs", "gateways", "keys"} {

@@ -18,6 +18,7 @@ type store struct {
 	name             string // its directory in lockcore/store and in the archive
 	url, registryURL string
 	hasFutureClock   bool
+	isShared         bool // true if an app can use it alongside the gateway
 
 	markUsage func(*recording) // records the end of the usage change log; nil if the store has no such log
 	save      func(*recording) // copies the store's data once the gateway has been killed
@@ -30,7 +31,6 @@ func localStore(t *testing.T) store {
 			r.files[name] = harness.ReadFile(r.t, filepath.Join(dir, name))
 		}
 		r.files["registry.json"] = asJSON(r.t, r.registry)
-		r.files["answers.txt"] = r.queryLog(r.files["audit.jsonl"])
 		r.listCounters()
 	}
 	return store{name: "boltstore", url: "bolt://" + dir + "/locks.db", registryURL: "bolt://" + dir + "/registry.db", save: save}
@@ -47,10 +47,11 @@ func postgresStore(t *testing.T) store {
 	save := func(r *recording) {
 		dump := run(r.t, pgDump, "--inserts", "--no-owner", url)
 		r.files["dump.sql"] = "SET standard_conforming_strings = on;\n" + dumpNoise.ReplaceAllString(dump, "")
+		r.files["answers.txt"] = r.queryLog(r.files["audit.jsonl"])
 		r.files["registry.json"] = asJSON(r.t, r.registry)
 		r.listCounters()
 	}
-	return store{name: "pgstore", url: url, registryURL: url, save: save}
+	return store{name: "pgstore", url: url, registryURL: url, isShared: true, save: save}
 }
 
 func redisStore(t *testing.T) store {
@@ -71,7 +72,10 @@ func redisStore(t *testing.T) store {
 		r.listCounters()
 		r.listBalances()
 	}
-	return store{name: "redisstore", url: server.URL(), registryURL: harness.BoltURL(t), hasFutureClock: true, markUsage: markUsage, save: save}
+	return store{
+		name: "redisstore", url: server.URL(), registryURL: harness.BoltURL(t),
+		hasFutureClock: true, isShared: true, markUsage: markUsage, save: save,
+	}
 }
 
 // addTwoReplicas returns once two replicas are ready to confirm, so that the gateway records their state.

@@ -61,13 +61,19 @@ var previousBinary = sync.OnceValues(func() (string, error) {
 // PreviousSource returns a temporary directory with the previous release's files.
 func PreviousSource(t testing.TB) string {
 	t.Helper()
-	source := t.TempDir()
 	previous, err := testkit.PreviousRelease(RepoPath("CHANGELOG.md"))
-	if err == nil {
-		err = checkOut(previous.Commit, source)
-	}
 	if err != nil {
-		t.Fatalf("checking out the previous release: %v", err)
+		t.Fatalf("finding the previous release: %v", err)
+	}
+	return SourceAt(t, previous.Commit)
+}
+
+// SourceAt returns a temporary directory with a commit's files.
+func SourceAt(t testing.TB, commit string) string {
+	t.Helper()
+	source := t.TempDir()
+	if err := checkOut(commit, source); err != nil {
+		t.Fatalf("checking out %s: %v", commit, err)
 	}
 	return source
 }
