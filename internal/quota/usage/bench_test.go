@@ -39,7 +39,7 @@ func BenchmarkMeter_Full(b *testing.B) {
 	full := func() *tally {
 		t := newTally()
 		for i := range maxProjectHours {
-			t.add(Request{Time: time.Now(), Project: uuid.New(), Caller: Caller{User, fmt.Sprintf("%0*d", maxCallerID, i)}})
+			t.add(Request{Time: time.Now(), Project: uuid.New(), Caller: Caller{User, fmt.Sprintf("%0*d", maxCallerID, i)}}, true)
 		}
 		return t
 	}

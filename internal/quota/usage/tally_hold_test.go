@@ -65,7 +65,7 @@ func TestTally_DoesNotDeferCallersFromPastHour(t *testing.T) {
 	now := time.Now()
 	open := newTally()
 	for range projects {
-		open.add(Request{Time: now, Project: uuid.New(), Caller: ada})
+		open.add(Request{Time: now, Project: uuid.New(), Caller: ada}, true)
 	}
 
 	held := open.holdCallersBack(now)

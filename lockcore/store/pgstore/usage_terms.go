@@ -56,13 +56,3 @@ func (u usageTables) SwapTerms(ctx context.Context, month usage.Period, changes 
 	})
 	return applied, err
 }
-
-// hasLostTerms reports whether the usage_terms table was created but is gone. The additions table must exist.
-func (u usageTables) hasLostTerms(ctx context.Context) (isLost bool, err error) {
-	err = u.send(ctx, func(b *pgx.Batch) {
-		b.Queue(`SELECT to_regclass('gateway_audit.usage_terms') IS NULL
-			AND EXISTS (SELECT FROM gateway_audit.additions WHERE topic = 'terms')`).
-			QueryRow(func(row pgx.Row) error { return row.Scan(&isLost) })
-	})
-	return isLost, err
-}

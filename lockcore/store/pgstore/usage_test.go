@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
@@ -205,5 +206,36 @@ func TestUsage_TermsTableMayBeMissingOnlyBeforeItWasAdded(t *testing.T) {
 	must(t, source.CheckTables(t.Context()))
 	if months, err := source.TermsMonths(t.Context()); err != nil || len(months) > 0 {
 		t.Errorf("reading a source that 0.29.0 wrote: got the months %v and the error %v, want neither", months, err)
+	}
+}
+
+func TestUsage_KeysPartitionMayBeMissingOnlyBeforeItWasAdded(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Start(t)
+	tables, err := openHistoryTables(server.URL())
+	must(t, err)
+	defer tables.db.Close()
+	must(t, tables.prepare(t.Context()))
+	source := usageTables{newHistoryTables(tables.db, true)}
+
+	const forget = "DELETE FROM gateway_audit.additions WHERE topic = 'usage' AND version = 3"
+	for _, loss := range []string{"ALTER TABLE gateway_audit.usage DETACH PARTITION gateway_audit.usage_keys", "DROP TABLE gateway_audit.usage_keys"} {
+		server.Exec(t, loss)
+		if err := source.CheckTables(t.Context()); err == nil || !strings.Contains(err.Error(), "usage_keys") {
+			t.Errorf("checking a source after %s: got the error %v, want one that names usage_keys", loss, err)
+		}
+
+		server.Exec(t, forget) // as in a database of 0.30.0
+		must(t, source.CheckTables(t.Context()))
+
+		// The upgrade mustn't have to wait for a backup, which holds this lock.
+		backup, err := pgx.Connect(t.Context(), server.URL())
+		must(t, err)
+		_, err = backup.Exec(t.Context(), "BEGIN; LOCK gateway_audit.usage IN ACCESS SHARE MODE")
+		must(t, err)
+		tables.migrated.Store(false)
+		must(t, tables.prepare(t.Context()))
+		must(t, backup.Close(t.Context()))
+		must(t, source.CheckTables(t.Context()))
 	}
 }

@@ -30,6 +30,8 @@ type deployment struct {
 	gateways  []*gateway
 	served    []usage.Request
 	hasLimits bool // true if new gateways track balances, which requires many more store calls
+
+	countsKeys bool // true if each request also counts for a key, which has its project's ID so that any mix-up shows
 }
 
 type gateway struct {
@@ -79,7 +81,7 @@ func (d *deployment) links() (all []*link) {
 
 func (d *deployment) start() *gateway {
 	l := d.link()
-	config := usage.Config{Storage: l.storage(), Lists: l, Logger: slog.New(slog.DiscardHandler)}
+	config := usage.Config{Storage: l.storage(), Lists: l, Logger: slog.New(slog.DiscardHandler), CountsKeys: d.countsKeys}
 	if d.hasLimits {
 		config.HasLimits = func() bool { return true }
 		config.HasBillingDays = config.HasLimits
@@ -121,6 +123,9 @@ func (d *deployment) serve(length time.Duration) {
 				r.Credits = 1 + d.random.Int64N(1e9)
 			}
 			g.Add(r)
+			if d.countsKeys {
+				g.Keys().Add(r)
+			}
 			d.served = append(d.served, r)
 		}
 	}
@@ -147,10 +152,8 @@ func (d *deployment) copy(from, to usage.Location) {
 	}
 }
 
-// checkBill compares a project's bill with what was served, for the billing month that contains the given time.
-func (d *deployment) checkBill(project uuid.UUID, within time.Time, harmless bool) {
-	month := usage.BillingMonth(billingDays[project], within)
-	var served, billed usage.Amount
+// servedIn returns what a project was served in a month.
+func (d *deployment) servedIn(month usage.Span, project uuid.UUID) (served usage.Amount) {
 	for _, r := range d.served {
 		if r.Project != project || r.Time.Before(month.Start) || !r.Time.Before(month.End) {
 			continue
@@ -160,7 +163,44 @@ func (d *deployment) checkBill(project uuid.UUID, within time.Time, harmless boo
 		}
 		served.Credits += r.Credits
 	}
+	return served
+}
 
+// checkKey is like checkBill, for the usage of the project's key.
+func (d *deployment) checkKey(key uuid.UUID, within time.Time, harmless bool) {
+	month := usage.BillingMonth(billingDays[key], within)
+	result, err := d.gateways[0].Keys().ReadSeries(d.t.Context(), usage.Query{Since: month.Start, Until: month.End, Project: key, By: usage.ByDay})
+	if isWaitingForCrash := err != nil && !harmless && time.Since(month.End) < 3*time.Hour; isWaitingForCrash {
+		return
+	}
+	d.must(err)
+
+	var counted usage.Amount
+	for _, row := range result.Rows {
+		counted.Requests += row.Requests
+		counted.Credits += row.Credits
+	}
+	served := d.servedIn(month, key)
+	isTooHigh := counted.Requests > served.Requests || counted.Credits > served.Credits
+	hasGaps := len(result.Gaps) > 0
+	if isTooHigh || (counted != served && !hasGaps) || (harmless && hasGaps) {
+		d.t.Errorf("at %s, a key's usage for %v has %+v of %+v, and the gaps %v", time.Now().UTC(), month, counted, served, result.Gaps)
+	}
+
+	keys := d.gateways[1].Keys()
+	keys.ExpectKey(key, billingDays[key])
+	d.must(keys.Load(key))
+	if balance := keys.Balance(key, billingDays[key]); balance.BillingMonth == month && balance.ThisBillingMonth != counted {
+		d.t.Errorf("at %s, a key's limits count %+v for %v, but its usage has %+v", time.Now().UTC(), balance.ThisBillingMonth, month, counted)
+	}
+}
+
+// checkBill compares a project's bill with what was served, for the billing month that contains the given time.
+func (d *deployment) checkBill(project uuid.UUID, within time.Time, harmless bool) {
+	month := usage.BillingMonth(billingDays[project], within)
+	served := d.servedIn(month, project)
+
+	var billed usage.Amount
 	result, err := d.gateways[0].Read(d.t.Context(), usage.Query{Since: month.Start, Until: month.End, Project: project, Verify: true})
 	d.must(err)
 	for _, row := range result.Rows {

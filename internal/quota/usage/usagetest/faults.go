@@ -42,8 +42,8 @@ var events = []struct {
 }
 
 // RunFaults applies random events and checks that a project's bill is never too high, and is either exact or flagged as
-// incomplete. After harmless events, it must be exact and carry no warning. Each round runs one sequence per event
-// type, starting with that event. RunFaults empties the servers.
+// incomplete. After harmless events, it must be exact and carry no warning. The same goes for a key's usage. Each
+// round runs one sequence per event type, starting with that event. RunFaults empties the servers.
 func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 	outside, stop := startOutside()
 	defer stop()
@@ -53,7 +53,7 @@ func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 			servers[0].Empty()
 			synctest.Test(t, func(t *testing.T) {
 				random := rand.New(rand.NewPCG(uint64(seed), 1)) //nolint:gosec // repeatable
-				d := &deployment{t: t, random: random, outside: outside, servers: servers}
+				d := &deployment{t: t, random: random, outside: outside, servers: servers, countsKeys: true}
 				defer d.killAll()
 				d.runEvents(seed % len(events))
 			})
@@ -95,6 +95,8 @@ func (d *deployment) runEvents(first int) {
 		for _, project := range projects {
 			d.checkBill(project, monthEnd.Add(-time.Hour), harmless)
 			d.checkBill(project, time.Now(), harmless)
+			d.checkKey(project, monthEnd.Add(-time.Hour), harmless)
+			d.checkKey(project, time.Now(), harmless)
 		}
 	}
 }
