@@ -172,6 +172,8 @@ func (r call) refusal(ctx context.Context, response reply) error {
 		return r.failed(err)
 	case status == http.StatusTooManyRequests: // a rate limiter, such as a balancer's, didn't pass the call on
 		return unavailable(err)
+	case r.isTooNewFor(err):
+		return errOldGateway
 	case err.Code == "" || isBareNotFound:
 		return fmt.Errorf("status %d, and %w", status, ErrNoRegistry)
 	case kinds[err.Code] != nil:

@@ -82,6 +82,8 @@ type LimitedGateway struct {
 	Keys      map[string]string // by the sender's name
 	log       strings.Builder
 	running   []func() // one function per in-flight request, which ends that request
+
+	countsKeys bool // see withKey
 }
 
 func newLimitedGateway(t *testing.T, policyText string) *LimitedGateway {
@@ -123,7 +125,7 @@ func (g *LimitedGateway) keepTotalsIn(s store.Store) {
 func (g *LimitedGateway) startMeter() {
 	limits := g.policy.Project(uuid.Max)
 	g.meter = usage.Start(usage.Config{
-		Storage: g.storage, Logger: slog.New(slog.DiscardHandler),
+		Storage: g.storage, Logger: slog.New(slog.DiscardHandler), CountsKeys: g.countsKeys,
 		HasLimits: func() bool { return true }, HasBillingDays: func() bool { return true },
 		Allowed: func(uuid.UUID) usage.Allowance {
 			return usage.Allowance{PerDay: usage.Amount{Requests: 1}, BillingDay: limits.BillingDay}
