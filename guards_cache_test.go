@@ -20,7 +20,6 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/protocol"
-	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // sendUnique sends a response that differs every time. The cache-control parameter sets Cache-Control.
@@ -89,8 +88,10 @@ func TestCache_ServesAResponseOnlyToItsCaller(t *testing.T) {
 	checks := map[string]func(*site, *fiber.App){
 		"Protect":             func(s *site, app *fiber.App) { s.Protect(app) },
 		"Handler and a guard": func(s *site, app *fiber.App) { app.Use(s.Handler()).Use("/api", s.Guard()) },
-		"a guard":             func(s *site, app *fiber.App) { app.Use(s.Guard()) },
-		"a wrapped guard":     func(s *site, app *fiber.App) { app.Use("/api", skip.New(s.Guard(), never)) },
+		"a wrapped guard":     func(s *site, app *fiber.App) { app.Use(s.Handler()).Use("/api", skip.New(s.Guard(), never)) },
+		"a later Handler too": func(s *site, app *fiber.App) {
+			app.Use(s.Handler()).Use("/api", s.Guard(), cache.New()).Use(s.Handler())
+		},
 	}
 	caches := map[string]func(app *fiber.App, handler fiber.Handler){
 		"Use":      func(app *fiber.App, h fiber.Handler) { app.Use(cache.New()).Get("/api/me", h) },
@@ -282,30 +283,37 @@ func TestCache_ReadsAStreamOnlyIfItIsStored(t *testing.T) {
 	}
 }
 
-// Unguarded requests run the same handlers, so wrapping them at the first guarded request would be a data race.
-func TestCache_IsWrappedBeforeServeAppServes(t *testing.T) {
+func TestCache_LeavesTheTypeOfAStreamForNext(t *testing.T) {
 	t.Parallel()
-	storage := &mapStorage{}
+	const eventStream = "text/event-stream"
+	isEventStream := func(c *fiber.Ctx) bool { return c.GetRespHeader(fiber.HeaderContentType) == eventStream }
+	s := cacheSite(t, "{}", cache.Config{Next: isEventStream}, func(c *fiber.Ctx) error {
+		c.Set(fiber.HeaderContentType, eventStream)
+		return c.SendStream(strings.NewReader("data: 1\n\n"))
+	})
 
-	for range 2 { // the second app finds the first one's entries
-		s, app := newSite(t, "{}"), newApp(fiber.Config{})
-		app.Use("/api", s.Guard())
-		app.Use(cache.New(cache.Config{Storage: storage, Expiration: time.Hour}), sendUnique)
-		stop, ended := s.startServeApp(app, listen(t))
+	for _, line := range []string{"GET /events", "HEAD /events"} {
+		if got := s.open(line, s.Key(auth.Grant{}), nil).Header.Get("X-Cache"); got != "unreachable" {
+			t.Errorf("%s: got X-Cache %q, want unreachable, because reading an endless stream would hang", line, got)
+		}
+	}
+}
 
-		first, second := s.twoCustomers()
-		s.wantPattern("aa", "GET /open", "", "")
+func TestCache_InsideSkipKeepsAStreamFromAnotherInstance(t *testing.T) {
+	t.Parallel()
+	for _, method := range []string{fiber.MethodGet, fiber.MethodPost} {
+		storage := &mapStorage{}
+		for _, body := range []string{"for the first customer", "for the second customer"} {
+			s, app := newSite(t, "{}"), newApp(fiber.Config{})
+			s.Protect(app)
+			app.Use(skip.New(cache.New(cache.Config{Storage: storage, Methods: []string{method}}), never))
+			app.All("/search", func(c *fiber.Ctx) error { return c.SendStream(strings.NewReader(body)) })
+			s.url = serveApp(t, app)
 
-		unguarded := inBackground(func() error {
-			fetch(app, "/concurrent", "")
-			return nil
-		})
-		s.wantPattern("aab", "GET /api/me", first, first, second)
-		must(t, testkit.Receive(t, unguarded, "the unguarded request"))
-		s.wantPattern("aa", "GET /open", "", "") // by now, the entry has a mark
-
-		stop()
-		must(t, testkit.Receive(t, ended, "ServeApp to return"))
+			if got := readAll(t, s.open(method+" /search", s.Key(auth.Grant{Project: uuid.New()}), nil)); got != body {
+				t.Errorf("%s /search: got %q, want %q", method, got, body)
+			}
+		}
 	}
 }
 
@@ -356,21 +364,5 @@ func TestCache_KeepsThePlainTextTypeOfAHitWithoutABody(t *testing.T) {
 	s.want(http.StatusOK, "HEAD /notes.txt", key)
 	if got := s.open("HEAD /notes.txt", key, nil).Header.Get("Content-Type"); got != fiber.MIMETextPlainCharsetUTF8 {
 		t.Errorf("HEAD again: got Content-Type %q, want %q", got, fiber.MIMETextPlainCharsetUTF8)
-	}
-}
-
-func TestCache_InsideSkipKeepsAStreamedPostFromAnotherInstance(t *testing.T) {
-	t.Parallel()
-	storage := &mapStorage{}
-	for _, body := range []string{"for the first customer", "for the second customer"} {
-		s, app := newSite(t, "{}"), newApp(fiber.Config{})
-		s.Protect(app)
-		app.Use(skip.New(cache.New(cache.Config{Storage: storage, Methods: []string{fiber.MethodPost}}), never))
-		app.Post("/search", func(c *fiber.Ctx) error { return c.SendStream(strings.NewReader(body)) })
-		s.url = serveApp(t, app)
-
-		if got := readAll(t, s.open("POST /search", s.Key(auth.Grant{Project: uuid.New()}), nil)); got != body {
-			t.Errorf("POST /search: got %q, want %q", got, body)
-		}
 	}
 }

@@ -35,7 +35,7 @@ func TestAdaptor_BillsAndAuditsTheStatusThatTheAppSends(t *testing.T) {
 		add    func(*site, *fiber.App)
 	}{
 		{name: "Protect", config: custom, add: func(s *site, app *fiber.App) { s.Protect(app) }},
-		{name: "guard", config: custom, add: func(s *site, app *fiber.App) { app.Use(s.Guard(), s.Guard()) }},
+		{name: "guard", config: custom, add: func(s *site, app *fiber.App) { app.Use(s.Handler(), s.Guard(), s.Guard()) }},
 		{name: "middleware before Protect", add: func(s *site, app *fiber.App) {
 			app.Use(mapErrors)
 			s.Protect(app)

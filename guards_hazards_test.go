@@ -8,11 +8,9 @@ import (
 	"time"
 
 	"github.com/gofiber/fiber/v2"
-	"github.com/gofiber/fiber/v2/middleware/adaptor"
 	"github.com/gofiber/fiber/v2/middleware/cache"
 	"github.com/gofiber/fiber/v2/middleware/cors"
 	"github.com/gofiber/fiber/v2/middleware/encryptcookie"
-	"github.com/gofiber/fiber/v2/middleware/filesystem"
 	"github.com/gofiber/fiber/v2/middleware/healthcheck"
 	"github.com/gofiber/fiber/v2/middleware/idempotency"
 	recovery "github.com/gofiber/fiber/v2/middleware/recover"
@@ -24,7 +22,6 @@ import (
 
 // The fixes that the log and the panics name.
 const (
-	fixForFiles   = "add Handler at the root"
 	fixForStoring = "with the caller in its key"
 	fixForCookies = "EncryptCookie and DecryptCookie"
 )
@@ -74,48 +71,6 @@ func runSetupCases(t *testing.T, policy string, cases []setupCase) {
 	}
 }
 
-func TestGuard_RefusesIfNothingKeepsAFileServerFromBypassingIt(t *testing.T) {
-	t.Parallel()
-	dir := siteDir(t)
-	var cases []setupCase
-	for install, addGuard := range guardInstallers {
-		if install == byOwnComparison || install == "on one file" || install == "with a parameter" {
-			continue // the routes don't show that the guard is meant for later handlers
-		}
-		cases = append(cases, setupCase{name: install, wantFix: fixForFiles, build: func(s *site, app *fiber.App) {
-			addGuard(app, "/members", s.Guard())
-			app.Static("/", dir)
-		}})
-	}
-
-	runSetupCases(t, "{}", append(cases, []setupCase{
-		{name: "filesystem", wantFix: fixForFiles, build: func(s *site, app *fiber.App) {
-			app.Use("/members", s.Guard()).Use(filesystem.New(filesystem.Config{Root: http.Dir(dir)}))
-		}},
-		{name: "last on one file", wantFix: fixForFiles, build: func(s *site, app *fiber.App) {
-			app.Get("/members/report.txt", s.Guard()).Static("/", dir)
-		}},
-		{name: "wildcard at the same prefix", wantFix: fixForFiles, build: func(s *site, app *fiber.App) {
-			app.Get("/members/*", s.Guard()).Static("/members", dir+"/members")
-		}},
-		{name: "Handler too late", wantFix: fixForFiles, build: func(s *site, app *fiber.App) {
-			app.Use("/members", s.Guard()).Static("/", dir).Use(s.Handler())
-		}},
-
-		{name: "catch-all", build: func(s *site, app *fiber.App) { app.Use("/members", s.Guard()).Get("/*", sendOK) }},
-		{name: "net/http handler", build: func(s *site, app *fiber.App) {
-			app.Use("/members", s.Guard()).Use(adaptor.HTTPHandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-		}},
-		{name: "files beside", build: func(s *site, app *fiber.App) { app.Use("/members", s.Guard()).Static("/assets", dir) }},
-		{name: "files below", build: func(s *site, app *fiber.App) { app.Use("/members", s.Guard()).Static("/members/photos", dir) }},
-		{name: "same prefix", build: func(s *site, app *fiber.App) { app.Group("/members", s.Guard()).Static("/", dir+"/members") }},
-		{name: "guard at the root", build: func(s *site, app *fiber.App) { app.Use(s.Guard()).Static("/", dir) }},
-		{name: "route with its own handler", build: func(s *site, app *fiber.App) {
-			app.Get("/members/:file", s.Guard(), sendOK).Static("/", dir)
-		}},
-	}...))
-}
-
 func TestGuard_RefusesBehindMiddlewareThatStoresResponses(t *testing.T) {
 	t.Parallel()
 	const post = "POST /members/a"
@@ -131,13 +86,13 @@ func TestGuard_RefusesBehindMiddlewareThatStoresResponses(t *testing.T) {
 			app.Use("/members", cache.New()).Get("/members/:file", s.Guard(), sendOK)
 		}},
 		{name: "cache between guards", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
-			app.Get("/members/:file", s.Guard(), cache.New(), s.GuardFor(workersOnly), sendOK)
+			app.Use(s.Handler()).Get("/members/:file", s.Guard(), cache.New(), s.GuardFor(workersOnly), sendOK)
 		}},
 		{name: "cache on part of a segment", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
-			app.Use("/mem", cache.New()).Use("/members", s.Guard())
+			app.Use(s.Handler()).Use("/mem", cache.New()).Use("/members", s.Guard())
 		}},
 		{name: "cache on a pattern", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
-			app.Use("/:section", cache.New()).Use("/members", s.Guard())
+			app.Use(s.Handler()).Use("/:section", cache.New()).Use("/members", s.Guard())
 		}},
 		{name: "cache in a sub-app", wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
 			sub := fiber.New()
@@ -145,7 +100,7 @@ func TestGuard_RefusesBehindMiddlewareThatStoresResponses(t *testing.T) {
 			app.Use(s.Handler()).Mount("/members", sub)
 		}},
 		{name: "cache for POST", line: post, wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
-			app.Use(cache.New(cache.Config{Methods: []string{http.MethodPost}}), s.Guard())
+			app.Use(s.Handler(), cache.New(cache.Config{Methods: []string{http.MethodPost}}), s.Guard())
 		}},
 		{name: "idempotency", line: post, wantFix: fixForStoring, build: func(s *site, app *fiber.App) {
 			app.Use(s.Handler(), idempotency.New(), s.Guard())
@@ -193,7 +148,9 @@ func TestGuard_RefusesBehindMiddlewareThatStoresResponses(t *testing.T) {
 			app.Use("/public", cache.New()).Get("/members", cache.New(), sendOK).Use(s.Handler()).Use("/members", s.Guard())
 		}},
 		{name: "cache after the guard", build: func(s *site, app *fiber.App) { app.Use(s.Handler(), skip.New(s.Guard(), never), cache.New()) }},
-		{name: "cache after a group's guard", build: func(s *site, app *fiber.App) { app.Group("/members", s.Guard()).Get("/*", cache.New()) }},
+		{name: "cache after a group's guard", build: func(s *site, app *fiber.App) {
+			app.Use(s.Handler()).Group("/members", s.Guard()).Get("/*", cache.New())
+		}},
 		{name: "public reads and guarded writes", line: post, build: func(s *site, app *fiber.App) {
 			app.Use(s.Handler(), cache.New()).Post("/members/a", s.Guard())
 		}},
@@ -221,7 +178,7 @@ func TestHandler_GrantsLocksBehindMiddlewareThatDoesNotStoreTheResponse(t *testi
 func TestGuard_RefusesInAnAppWithEncryptCookie(t *testing.T) {
 	t.Parallel()
 	runSetupCases(t, "{}", []setupCase{
-		{name: "before", wantFix: fixForCookies, build: func(s *site, app *fiber.App) { app.Use(encryptCookies(), s.Guard()) }},
+		{name: "before", wantFix: fixForCookies, build: func(s *site, app *fiber.App) { app.Use(encryptCookies(), s.Handler(), s.Guard()) }},
 		{name: "on other paths", wantFix: fixForCookies, build: func(s *site, app *fiber.App) {
 			app.Use(s.Handler()).Use("/members", s.Guard()).Post("/login", encryptCookies(), sendOK)
 		}},

@@ -75,7 +75,7 @@ func eachRole(t *testing.T, text string, test func(t *testing.T, s *site)) {
 			}
 
 			s, app := newSite(t, text), newApp(fiber.Config{})
-			app.Use(s.Guard())
+			app.Use(s.Handler(), s.Guard())
 			addStreams(t)(app)
 			s.url = serveApp(t, app)
 			test(t, s)

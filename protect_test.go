@@ -206,25 +206,6 @@ func TestGuard_HandlerIsNotReachedIfFiberSkipsTheGuard(t *testing.T) {
 	})
 }
 
-func TestGuard_ReportsGapsThatNothingCloses(t *testing.T) {
-	t.Parallel()
-	s, app := newSite(t, "{}"), newApp(fiber.Config{})
-	app.Use("/v1", s.Handler())
-	app.Use("/members", s.Guard())
-	app.Get("/*", passOn)
-	mountShop(s, app)
-	app.Group("/api", s.Guard()).Get("/*", sendOK)
-	s.url = serveApp(t, app)
-
-	s.want(http.StatusUnauthorized, "GET /members/report.txt", "")
-	s.want(http.StatusUnauthorized, "GET /api/a", "")
-	for text, want := range map[string]int{"guard=/members": 1, "guard=/shops/:shop": 1, "guard=/api": 0} {
-		if got := s.log.Count(text); got != want {
-			t.Errorf("got %d warnings with %q, want %d:\n%s", got, text, want, s.log)
-		}
-	}
-}
-
 func TestGuard_OnlyTightensItsRoute(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, `routes:
@@ -259,7 +240,7 @@ func TestGuard_OnlyTightensItsRoute(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(c.guard, c.path), func(t *testing.T) {
 			app := fiber.New()
-			app.Get("/*", guards[c.guard], sendOK)
+			app.Use(s.Handler()).Get("/*", guards[c.guard], sendOK)
 			project := uuid.New()
 			request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, c.path, nil)
 			if c.role != "" {

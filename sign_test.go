@@ -14,6 +14,7 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/gatewaytest"
 )
 
@@ -49,6 +50,23 @@ func TestSign_UsesTheCurrentSecretIssuerAndAudience(t *testing.T) {
 	useSecrets(nextSecret)
 	s.want(http.StatusUnauthorized, "GET /", before)
 	s.want(http.StatusOK, "GET /", during)
+}
+
+func TestSign_GrantsOnlyTheListedPermissions(t *testing.T) {
+	t.Parallel()
+	s, app := newSite(t, "{}"), newApp(fiber.Config{})
+	s.Protect(app)
+	app.Get("/", sendOK)
+	app.Get("/admin", s.GuardFor(policy.Requirement{Roles: []auth.Kind{auth.ServiceRole}, Permissions: []string{"admin"}}), sendOK)
+	s.url = serveApp(t, app)
+
+	for want, permissions := range map[int][]string{http.StatusForbidden: nil, http.StatusOK: {"*"}} {
+		key, err := s.Sign(auth.Grant{Kind: auth.ServiceRole, Project: s.Project, Permissions: permissions})
+		must(t, err)
+		s.want(http.StatusOK, "GET /", key)
+		s.want(want, "GET /admin", key)
+		s.want(want, "GET /locks/a", key)
+	}
 }
 
 func TestSign_RefusesWhatWouldNotWork(t *testing.T) {

@@ -19,6 +19,9 @@ type RenderFunc = embedded.RenderFunc
 // ErrDeclined is what a RenderFunc returns to have the gateway's own response sent.
 var ErrDeclined = embedded.ErrDeclined
 
+// StoppingKey is the key of a request's user value: a channel that is closed when the app stops accepting connections.
+type StoppingKey = embedded.StoppingKey
+
 // AdmittedFunc is called with the sender of each request that an app admits, unless the request is anonymous.
 type AdmittedFunc func(*fiber.Ctx, Caller)
 
@@ -43,8 +46,9 @@ func (p *RequestPath) Protect(app *fiber.App, admitted AdmittedFunc) {
 	p.embedded.Protect(app, admitted.withRecord)
 }
 
-// BeforeServing prepares an app's handlers for its guards. Call it after all routes are added.
-func (p *RequestPath) BeforeServing(app *fiber.App) { p.embedded.BeforeServing(app) }
+// CheckGuards returns an error if a guard in app has neither Protect nor a root Handler before it. Call it after all
+// routes are added.
+func (p *RequestPath) CheckGuards(app *fiber.App) error { return p.embedded.CheckGuards(app) }
 
 // GuardFor returns middleware that admits only callers that meet a requirement. If needs is nil, it admits any project
 // credential except an anon key.

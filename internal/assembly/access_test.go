@@ -304,6 +304,7 @@ func newAccessFixture(t *testing.T) *accessFixture {
 	d := &accessFixture{proxy: serveGateway(t, g), guarded: map[string]bool{}, fences: map[string]string{}}
 
 	app := fiber.New(fiber.Config{DisableStartupMessage: true})
+	app.Use(g.Handler())
 	for _, route := range settings.Policy.Routes() {
 		guard := guardLike(g, route)
 		if d.guarded[route.Prefix[1:]] = guard != nil; guard != nil {

@@ -19,6 +19,7 @@ import (
 func TestGuard_AuditsEveryRequest(t *testing.T) {
 	t.Parallel()
 	h := newHost(t, fiber.Config{})
+	h.app.Use(h.Handler())
 	h.app.Get("/tea", h.Guard(), teapot)
 	h.app.Get("/fine", h.Guard(), func(*fiber.Ctx) error { return nil })
 	h.send(http.StatusOK, "GET /fine", "")

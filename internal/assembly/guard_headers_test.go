@@ -64,6 +64,7 @@ func TestGuard_CorrectsItsHeadersAfterTheHandler(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHostWith(t, fiber.Config{}, distantResetPolicy())
+			h.app.Use(h.Handler())
 			h.app.Use(h.Guard()).Get("/", row.handlers...)
 			response, _ := h.send(row.status, "GET /", "", row.headers...)
 

@@ -43,8 +43,8 @@ func TestLogger_BlockedLoggerDelaysNothing(t *testing.T) {
 		h = hostOf(t, gateway.Config{PolicyFile: file, AuditLog: &testkit.Log{}, Logger: slog.New(slog.NewTextHandler(log, nil))})
 	}, "New to return")
 
-	h.app.Use(h.Guard(), h.Handler()) // in this order, the first lock request logs a warning
-	testkit.Wait(t, func() { h.send(http.StatusCreated, "POST /locks/a/lease", ttl) }, "a lock request that logs")
+	h.app.Use(h.Handler(), h.Guard()).Use("/v1", h.Handler()) // in this order, the first lock request logs a warning
+	testkit.Wait(t, func() { h.send(http.StatusCreated, "POST /v1/locks/a/lease", ttl) }, "a lock request that logs")
 	testkit.Receive(t, log.Blocked(), "the logger to block")
 
 	must(t, os.WriteFile(file, []byte("unlisted_projects: allow\nprojects: {"+h.project.String()+": {revoked_keys: [worker]}}"), 0o600))

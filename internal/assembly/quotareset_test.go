@@ -57,6 +57,7 @@ func TestResetHeader_DistantResetIsOmittedFrom413And503(t *testing.T) {
 func TestResetHeader_DistantResetIsOmittedFromGuarded503(t *testing.T) {
 	t.Parallel()
 	h := newHostWith(t, fiber.Config{}, distantResetPolicy())
+	h.app.Use(h.Handler())
 	h.app.Get("/:status", h.Guard(), func(c *fiber.Ctx) error {
 		status, _ := c.ParamsInt("status")
 		return fiber.NewError(status)
@@ -125,6 +126,7 @@ func TestResetHeader_SecondsFormatAppliesToGuardsButNotLocks(t *testing.T) {
 func TestResetHeader_GuardKeepsAppsOwnValueInSeconds(t *testing.T) {
 	t.Parallel()
 	h := newHostWith(t, fiber.Config{}, distantResetPolicy())
+	h.app.Use(h.Handler())
 	h.app.Get("/", h.Guard(), func(c *fiber.Ctx) error {
 		c.Set("X-RateLimit-Reset", "120")
 		return fiber.ErrServiceUnavailable
@@ -154,6 +156,7 @@ func TestResetHeader_DistantResetIsOmittedFromGateway503(t *testing.T) {
 			return downStore{transparentWrapper{s}}, err
 		},
 	})
+	h.app.Use(h.Handler())
 	h.app.Get("/", h.Guard())
 
 	var err error

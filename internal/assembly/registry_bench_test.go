@@ -151,8 +151,8 @@ func fillRegistry(b *testing.B, settings configs.Settings, projects int) (projec
 
 func handlerOf(g *gateway.Gateway) fasthttp.RequestHandler {
 	app := fiber.New()
-	app.Get("/orders", g.Guard(), func(*fiber.Ctx) error { return nil })
 	app.Use(g.Handler())
+	app.Get("/orders", g.Guard(), func(*fiber.Ctx) error { return nil })
 	return app.Handler()
 }
 

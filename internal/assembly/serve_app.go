@@ -15,7 +15,20 @@ func (g *Gateway) ServeApp(ctx context.Context, app *fiber.App, l net.Listener) 
 		return errors.Join(errors.New("this gateway already served an app or was closed: create a new one"), l.Close())
 	}
 	host := g.stopWith(app)
-	g.requests.BeforeServing(app)
+
+	failure := g.listenApp(ctx, app, l)
+	g.finishApp(app)
+	if closeErr := host.closeErr.Load(); closeErr != nil {
+		return errors.Join(failure, *closeErr)
+	}
+	return failure
+}
+
+// listenApp accepts connections until ctx is done and the shutdown delay is over.
+func (g *Gateway) listenApp(ctx context.Context, app *fiber.App, l net.Listener) error {
+	if err := g.requests.CheckGuards(app); err != nil {
+		return errors.Join(err, l.Close())
+	}
 
 	// Unlike Serve, leave the lock queues open, because the app's handlers may be waiting in them.
 	unhook := context.AfterFunc(ctx, func() {
@@ -25,18 +38,10 @@ func (g *Gateway) ServeApp(ctx context.Context, app *fiber.App, l net.Listener) 
 	})
 
 	err := app.Listener(l)
-	wasStopped := !unhook()
-
-	var failure error
-	if err != nil && !wasStopped {
-		failure = fmt.Errorf("the listener failed: %w", err)
+	if wasStopped := !unhook(); err != nil && !wasStopped {
+		return fmt.Errorf("the listener failed: %w", err)
 	}
-
-	g.finishApp(app)
-	if closeErr := host.closeErr.Load(); closeErr != nil {
-		return errors.Join(failure, *closeErr)
-	}
-	return failure
+	return nil
 }
 
 // finishApp waits for in-flight requests and runs the app's shutdown hooks. The hook that closes the gateway gives the

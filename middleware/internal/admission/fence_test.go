@@ -68,7 +68,8 @@ func TestGuard_ReadsTheLeaseAgainAfterALateReply(t *testing.T) {
 				}
 
 				app := fiber.New()
-				app.Use(embedded.New(server.Observer{}, lockapi.Locks{Admission: g.Admission}, configs.Settings{}).GuardFor(nil, func(*fiber.Ctx, *request.Record) {}))
+				handlers := embedded.New(server.Observer{}, lockapi.Locks{Admission: g.Admission}, configs.Settings{})
+				app.Use(handlers.Handler(), handlers.GuardFor(nil, func(*fiber.Ctx, *request.Record) {}))
 				app.Put("/a", func(*fiber.Ctx) error { return nil })
 				app.Handler()(req)
 

@@ -26,7 +26,6 @@ const (
 
 func (b builtin) servesFiles() bool     { return b == builtinStatic || b == builtinFilesystem }
 func (b builtin) storesResponses() bool { return b == builtinCache || b == builtinIdempotency }
-func (b builtin) mayCache() bool        { return b == builtinCache || b == builtinSkip }
 
 // fiberDir is the directory that Fiber was compiled from. With a replace directive, it can have any name.
 var fiberDir = func() string {
@@ -44,7 +43,7 @@ func definitionOf(address uintptr) (file, function string) {
 // builtinOf recognizes a handler by the file that defines it. Unlike its name, that doesn't depend on inlining, and the
 // gateway doesn't have to link the package. It can't see through wrappers.
 func builtinOf(handler fiber.Handler) builtin {
-	handler = originalOf(handler)
+	handler, _ = unwrap(handler)
 	if handler == nil { // Fiber accepts that, as long as no request reaches it
 		return builtinNone
 	}
@@ -105,15 +104,18 @@ func storesCalledBySkip() (found []builtin) {
 	}
 }
 
-// isCalledByCache reports whether the innermost skip middleware on the call stack has called Fiber's cache.
-func isCalledByCache() bool {
+// storeInsideSkip returns the cache or idempotency middleware that the innermost skip middleware on the call stack has called.
+func storeInsideSkip() builtin {
 	var callers [32]uintptr // only the gateway's wrappers and Fiber's router lie in between
 	for _, pc := range callers[:runtime.Callers(0, callers[:])] {
-		if kind := builtinAt(pc); kind.mayCache() {
-			return kind == builtinCache
+		switch kind := builtinAt(pc); {
+		case kind.storesResponses():
+			return kind
+		case kind == builtinSkip:
+			return builtinNone
 		}
 	}
-	return false
+	return builtinNone
 }
 
 // builtinsByPC caches the results of builtinAt. It holds at most one entry for each call site in the program.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/gofiber/fiber/v2"
@@ -59,7 +60,7 @@ func perCaller(cache fiber.Handler, isUnconfirmed bool) fiber.Handler {
 		}
 
 		// Another handler can report a hit too, such as a proxy, and only a read is safe to repeat.
-		mayRepeat := isConfirmed.Load() || host.Context().IsGet() || host.Context().IsHead()
+		mayRepeat := isConfirmed.Load() || isRead(host)
 		hasResponded := err == nil && !call.wasPassedOn && positionOf(host) == start
 		isCache := !isUnconfirmed || mark != "" || (mayRepeat && reportsHit(&response.Header, &before.Header))
 		if !hasResponded || !isCache {
@@ -132,7 +133,7 @@ func markForCache(next fiber.Handler) fiber.Handler {
 		call.wasPassedOn = true
 
 		err := next(host)
-		if err == nil && (!call.isUnconfirmed || isCalledByCache()) {
+		if err == nil && (!call.isUnconfirmed || storeInsideSkip() == builtinCache) {
 			call.isUnconfirmed = false
 			call.addMark(host)
 		}
@@ -146,9 +147,12 @@ func (c *cacheCall) addMark(host *fiber.Ctx) {
 	contentType := string(response.Header.ContentType())
 
 	// A stream may be endless, and excluded by the cache's Next. So read it only if the cache had an entry for the request.
-	// Until then, it gets a mark that names nobody.
 	if response.IsBodyStream() && !c.isRefresh {
-		response.Header.SetContentType(contentType + markPrefix)
+		// Next may compare the type, so a read stays unmarked, and perCaller repeats it after a hit. It can't repeat other
+		// requests without a mark, so they get one that names nobody. So does an uploaded file whose type could pass for one.
+		if !isRead(host) || strings.Contains(contentType, markPrefix) {
+			response.Header.SetContentType(contentType + markPrefix)
+		}
 		return
 	}
 
@@ -158,6 +162,8 @@ func (c *cacheCall) addMark(host *fiber.Ctx) {
 	}
 	response.Header.SetContentType(contentType + markFor(owner, response.Body()))
 }
+
+func isRead(host *fiber.Ctx) bool { return host.Context().IsGet() || host.Context().IsHead() }
 
 func markFor(owner string, body []byte) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%d %d %s", len(body), crc32.ChecksumIEEE(body), owner))

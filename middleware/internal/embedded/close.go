@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/project-locks/gateway/internal/wait"
 )
 
@@ -52,3 +54,16 @@ func (e Handlers) Close(ctx context.Context) {
 // HasRunningHandlers reports whether the host's handlers are at work on a guarded request. A response that is merely
 // being sent doesn't count.
 func (e Handlers) HasRunningHandlers() bool { return e.shared.running.Load() > 0 }
+
+// StoppingKey is the key of a request's user value: a channel that is closed when the host stops accepting connections.
+// A server sets it if it closes the request's Done channel only later.
+type StoppingKey struct{}
+
+// stoppingOf returns a channel that is closed when the host's lock waiters and resumable streams must go elsewhere.
+func stoppingOf(host *fasthttp.RequestCtx) <-chan struct{} {
+	stopping, ok := host.UserValue(StoppingKey{}).(chan struct{})
+	if !ok && hasServer(host) {
+		return host.Done()
+	}
+	return stopping
+}

@@ -89,17 +89,15 @@ func (e Handlers) newEndpoints() *endpoints {
 }
 
 func (e *endpoints) handle(host *fiber.Ctx) error {
-	var l *layout // nil below the root
-	if isRoot(host.Route()) {
-		w := e.watcherOf(host.App())
-		w.wrapsAfterHandler.Do(func() { w.addWrapper(&wrapper{app: w.app, after: kindHandler, check: e.check}) })
-		l = w.layout()
+	if host == nil {
+		return &identityError{check: e.check}
 	}
 
+	l := e.watcherOf(host.App()).layout()
 	if path := belowMount(host); e.Observer.IsOwn(path) {
 		return e.serve(host, path)
 	}
-	if l != nil && e.shared.hasGuard.Load() && l.isAmbiguous(host) {
+	if isRoot(host.Route()) && e.shared.hasGuard.Load() && l.isAmbiguous(host) {
 		return e.check.reject(host, apicall.ErrAmbiguousPath)
 	}
 	return reportAfter(host, false, (*fiber.Ctx).Next)
@@ -124,9 +122,7 @@ func (e *endpoints) serve(host *fiber.Ctx, path []byte) error {
 
 	c := &own.ctx
 	r := e.begin(host, c, &e.proxies)
-	if hasServer(host.Context()) {
-		r.HostStopping = host.Context().Done()
-	}
+	r.HostStopping = stoppingOf(host.Context())
 	r.FramingErr = cmp.Or(r.FramingErr, inspectChunked(host.Request()))
 	shareBody(host, c) // must follow e.begin, which checks the framing headers that this call changes
 	if hazard := e.layoutForCheck(host.App()).hazardForEndpoints(host); hazard != nil {

@@ -24,9 +24,6 @@ var errSkippedGuard = &request.Problem{
 	Text: "The request wasn't handled, because the app's router skipped an access check; see the app's log.",
 }
 
-const adviceForMounts = "Fiber skips the middleware of an app that is mounted at a path with a parameter, " +
-	"so move the guard to the parent app, or to the routes themselves"
-
 // patternCharacters are the characters that make a Fiber path more than a literal.
 const patternCharacters = `:*+\`
 
@@ -46,8 +43,8 @@ type prefixGuard struct {
 func prefixGuardsIn(app *fiber.App, route *fiber.Route, isMiddleware bool) (guards []*prefixGuard) {
 	for i, handler := range route.Handlers {
 		isLast := i == len(route.Handlers)-1
-		if check := guardOf(handler); check != nil && (isMiddleware || isLast) {
-			guards = append(guards, newPrefixGuard(app, check, route.Path, isMiddleware))
+		if kindOf(handler) == kindGuard && (isMiddleware || isLast) {
+			guards = append(guards, newPrefixGuard(app, identify(handler).check, route.Path, isMiddleware))
 		}
 	}
 	return guards
@@ -148,7 +145,8 @@ func (g *prefixGuard) explainSkip(host *fiber.Ctx) error {
 		return apicall.ErrStricterPath
 	}
 
-	advice := adviceForMounts
+	advice := "Fiber skips the middleware of an app that is mounted at a path with a parameter, " +
+		"so move the guard to the parent app, or to the routes themselves"
 	if !strings.ContainsAny(g.path, patternCharacters) || path != string(sentPath(host)) {
 		advice = "Fiber can skip middleware after a request's path or method has changed, so add the guard to the routes themselves"
 	}
@@ -157,52 +155,4 @@ func (g *prefixGuard) explainSkip(host *fiber.Ctx) error {
 			"guard", g.path, "route", host.Route().Path)
 	})
 	return errSkippedGuard
-}
-
-// warnAboutSetup logs setup problems that might not cause a refusal. The caller must hold stackMu.
-func (e Handlers) warnAboutSetup(app *fiber.App, l *layout) {
-	if l.unsafeCookies != nil && !e.shared.hasGuard.Load() {
-		e.log().Warn(l.unsafeCookies.text)
-	}
-	if e.shared.hasGuard.Load() {
-		e.watchBodyLimit(app)
-	}
-
-	// Without Protect or Handler at the root, nothing can close the gaps.
-	isMiddleware := middlewareTest(app)
-	isReported := map[string]bool{}
-	for _, routes := range app.Stack() {
-		protect, _ := lastAtRoot(routes, kindProtect)
-		handler, _ := lastAtRoot(routes, kindHandler)
-		if protect >= 0 || handler >= 0 {
-			continue
-		}
-
-		for i, route := range routes {
-			if isReported[route.Path] || len(prefixGuardsIn(app, route, isMiddleware(route))) == 0 {
-				continue
-			}
-			if gap := gapAround(route, routes[i+1:], isMiddleware); gap != "" {
-				isReported[route.Path] = true
-				e.log().Warn(gap, "guard", route.Path)
-			}
-		}
-	}
-}
-
-// gapAround describes how requests can get around a guarded route, or returns "".
-func gapAround(guarded *fiber.Route, later []*fiber.Route, isMiddleware func(*fiber.Route) bool) string {
-	if len(guarded.Params) == 0 && strings.Contains(strings.ReplaceAll(guarded.Path, `\:`, ""), ":") {
-		return "a guard never runs, so its routes are open: " + adviceForMounts
-	}
-
-	lead := leadOf(guarded.Path)
-	for _, route := range later {
-		isWide := isMiddleware(route) || strings.ContainsAny(route.Path, wildcards)
-		if above := leadOf(route.Path); isWide && above != lead && isBelow(lead, above) {
-			return "requests can get around a guard by spelling their path differently, as in //PATH, and reach the handler on " +
-				route.Path + "; call Protect, or add Handler at the root before your routes"
-		}
-	}
-	return ""
 }

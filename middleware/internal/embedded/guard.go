@@ -44,22 +44,25 @@ type checkpoint struct {
 	warnSkipped sync.Once // ensures that the log says only once that Fiber skipped this guard
 }
 
-// handleAsGuard is a guard's handler. Without a request, it only identifies itself; see guardOf.
+// handleAsGuard is a guard's handler. Without a request, it only identifies itself; see identify.
 func (p *checkpoint) handleAsGuard(host *fiber.Ctx) error {
 	if host == nil {
-		return &guardIdentityError{p}
+		return &identityError{check: p}
 	}
 
-	l := p.layoutForCheck(host.App())
-	if hazard := l.hazardForGuard(host); hazard != nil {
+	if hazard := p.layoutForCheck(host.App()).hazardForGuard(host); hazard != nil {
 		return p.reject(host, hazard.report(p.log()))
 	}
-	l.isolateAfterGuard(host)
 	return reportAfter(host, false, p.passOn)
 }
 
 // passOn calls the host's next handler if the request may proceed.
-func (p *checkpoint) passOn(host *fiber.Ctx) error { return p.pass(host, (*fiber.Ctx).Next) }
+func (p *checkpoint) passOn(host *fiber.Ctx) error {
+	if err := leaveIdempotency(host); err != nil { // before the request is counted
+		return err
+	}
+	return p.pass(host, (*fiber.Ctx).Next)
+}
 
 // pass calls next if the request may proceed.
 func (p *checkpoint) pass(host *fiber.Ctx, next fiber.Handler) error {

@@ -41,6 +41,9 @@ func (h *hazard) asError() error { return errors.New("gateway: " + h.text) }
 const unsafeCookiesText = "Fiber's encryptcookie middleware sends JSON cookies in plain text and panics on a repeated cookie " +
 	"with the fasthttp version that the gateway requires; remove it, and call its EncryptCookie and DecryptCookie in your handlers"
 
+const missingRootText = "a guard has neither Protect nor a root Handler before it, so a path like /x/../admin could get around it; " +
+	"in the outermost app, call g.Protect(app) or app.Use(g.Handler()) before you add guards and routes (either also serves /locks)"
+
 // responseStore is Fiber's cache or idempotency middleware. It replays responses without calling later handlers.
 type responseStore struct {
 	hazard *hazard // applies to the checks that follow it
@@ -53,70 +56,28 @@ type responseStore struct {
 	isUnconfirmed bool
 }
 
-func newResponseStore(kind builtin, in *hostRoute, index int) *responseStore {
+func newResponseStore(kind builtin, in *hostRoute, index int, isUnconfirmed bool) *responseStore {
 	text := fmt.Sprintf("Fiber's %s middleware on %s runs before an access check, so it would give one caller's response to others; "+
 		"add it after Protect, Handler and any guard, with the caller in its key, or only on public paths", kind, in.route.Path)
-	return &responseStore{hazard: &hazard{text: text}, kind: kind, in: in, index: index}
-}
-
-// unconfirmedStores returns the response stores that the skip middleware at the given position may wrap.
-func unconfirmedStores(in *hostRoute, index int) (stores []*responseStore) {
-	for _, kind := range []builtin{builtinCache, builtinIdempotency} {
-		store := newResponseStore(kind, in, index)
-		store.isUnconfirmed = true
-		stores = append(stores, store)
-	}
-	return stores
+	return &responseStore{hazard: &hazard{text: text}, kind: kind, in: in, index: index, isUnconfirmed: isUnconfirmed}
 }
 
 // findHazards inspects the routes of one method.
 func (l *layout) findHazards(routes []*hostRoute) {
 	var stores []*responseStore
-	var checksPaths bool // true after Protect or a root Handler
-
 	for _, r := range routes {
 		for i, handler := range r.route.Handlers {
-			if kind := kindOf(handler); isRoot(r.route) && (kind == kindProtect || kind == kindHandler) {
-				checksPaths = true
-			}
-
 			switch kind := builtinOf(handler); {
 			case kind == builtinEncryptCookie:
 				l.unsafeCookies = &hazard{text: unsafeCookiesText}
 			case kind.storesResponses():
-				stores = append(stores, newResponseStore(kind, r, i))
+				stores = append(stores, newResponseStore(kind, r, i, false))
 			case kind == builtinSkip:
-				stores = append(stores, unconfirmedStores(r, i)...)
-			case kind.servesFiles() && !checksPaths:
-				l.markOpenFiles(r, kind)
+				stores = append(stores, newResponseStore(builtinCache, r, i, true), newResponseStore(builtinIdempotency, r, i, true))
 			}
 		}
-
-		if r.stores = slices.Clip(stores); len(stores) > 0 {
-			l.atRisk[r.route] = r
-		}
+		r.stores = slices.Clip(stores)
 	}
-}
-
-// markOpenFiles marks the earlier routes whose paths a file server also serves under other spellings.
-func (l *layout) markOpenFiles(files *hostRoute, kind builtin) {
-	for _, r := range files.earlier {
-		if r.runsForAllOf(files) || !isBelow(leadOf(r.route.Path), leadOf(files.route.Path)) {
-			continue
-		}
-
-		r.openFiles = &hazard{text: fmt.Sprintf("a path like //PATH gets around the guard on %s and reaches Fiber's %s on %s; "+
-			"add Handler at the root before your routes, with app.Use(g.Handler())", r.route.Path, kind, files.route.Path)}
-		l.atRisk[r.route] = r
-	}
-}
-
-// runsForAllOf reports whether Fiber runs r for every request that reaches a later route.
-func (r *hostRoute) runsForAllOf(later *hostRoute) bool {
-	if isRoot(r.route) {
-		return r.pattern.isWide()
-	}
-	return r.pattern.isPrefix && r.pattern.isLiteral && r.pattern.matches(later.route.Path)
 }
 
 // hazardForGuard returns what makes it unsafe for the running guard to admit the request, or nil.
@@ -124,13 +85,8 @@ func (l *layout) hazardForGuard(host *fiber.Ctx) *hazard {
 	if l.unsafeCookies != nil {
 		return l.unsafeCookies
 	}
-
-	r := l.atRisk[host.Route()]
-	if r == nil {
-		return nil
-	}
-	if r.openFiles != nil && (r.pattern.isWide() || handlerIndex(host) == len(r.route.Handlers)-1) {
-		return r.openFiles
+	if r := l.byRoute[host.Route()]; r == nil || (r.beforeRoot > 0 && handlerIndex(host) < r.beforeRoot) {
+		return &l.missingRoot
 	}
 	if store := l.storeBefore(host); store != nil {
 		return store.hazard
@@ -167,8 +123,8 @@ func (l *layout) hazardForEndpoints(host *fiber.Ctx) *hazard {
 
 // storeBefore returns middleware that has passed the request on to the running handler and may store the response.
 func (l *layout) storeBefore(host *fiber.Ctx) *responseStore {
-	r := l.atRisk[host.Route()]
-	if r == nil {
+	r := l.byRoute[host.Route()]
+	if r == nil || len(r.stores) == 0 {
 		return nil
 	}
 
@@ -217,23 +173,31 @@ func isPublic(route *routing.Route) bool {
 	return route.Auth == configs.ProxyAuthOff && route.AllowedIPs.Value == nil
 }
 
+// CheckGuards returns an error if one of the gateway's guards in app would refuse all requests, because it has neither
+// Protect nor a root Handler before it. It can't see a guard that the host has wrapped.
+func (e Handlers) CheckGuards(app *fiber.App) error {
+	app.Handler() // adds the routes of mounted apps
+	return e.watcherOf(app).layout().earlyGuard
+}
+
 // checkBeforeProtect returns an error if the middleware that app already has is unsafe in front of Protect.
-func checkBeforeProtect(app *fiber.App, table *routing.Table) error {
+func (e Handlers) checkBeforeProtect(app *fiber.App) error {
+	table := e.routes().table
 	stackMu.Lock()
 	defer stackMu.Unlock()
 
-	l := newLayout(app)
+	l := newLayout(app, e.shared)
 	if l.unsafeCookies != nil {
 		return l.unsafeCookies.asError()
 	}
-	for _, r := range l.atRisk {
+	for _, r := range l.byRoute {
 		for _, store := range r.stores {
 			if !store.isUnconfirmed && coversChecks(store.in.pattern, table) {
 				return store.hazard.asError()
 			}
 		}
 	}
-	return nil
+	return l.earlyGuard
 }
 
 // coversChecks reports whether middleware certainly runs for the lock endpoints or a route that isn't public. Other

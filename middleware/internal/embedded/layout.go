@@ -1,6 +1,7 @@
 package embedded
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -9,16 +10,17 @@ import (
 	"github.com/gofiber/fiber/v2"
 )
 
-// layout is what the gateway has learned from the host's routes. It's replaced if the host adds a handler.
+// layout is what a gateway has learned from the host's routes. It's replaced if the host adds a handler.
 type layout struct {
 	handlerCount uint32
 	byMethod     map[string][]*hostRoute // the routes of each method, in order
+	byRoute      map[*fiber.Route]*hostRoute
 
-	unsafeCookies *hazard                     // nil unless the host uses Fiber's encryptcookie
-	atRisk        map[*fiber.Route]*hostRoute // only the routes with stores or openFiles
+	unsafeCookies *hazard // nil unless the host uses Fiber's encryptcookie
+	missingRoot   hazard  // applies to the guards that precede the root
+	earlyGuard    error   // names such a guard; nil if none is visible
 
-	warned        sync.Once // calls warnAboutSetup
-	isolatedAfter sync.Map  // the positions of the guards that isolateAfterGuard has handled
+	warned sync.Once // logs the warnings about the setup
 }
 
 // hostRoute is one of the host's routes for one method.
@@ -28,30 +30,48 @@ type hostRoute struct {
 	decoded pathPattern  // pattern with its escapes decoded, as a file server reads a path
 	earlier []*hostRoute // the routes that precede it
 
+	beforeRoot    int  // how many of its handlers precede the root: the gateway's first Protect or Handler for all paths
 	hasOnlyGuards bool // true if the route passes on every request that it admits
 
-	stores    []*responseStore // the middleware in this route or an earlier one that may store responses
-	openFiles *hazard          // nil unless a later file server is a way around a guard in this route
+	stores []*responseStore // the middleware in this route or an earlier one that may store responses
 }
 
-// newLayout inspects an app. The caller must hold stackMu.
-func newLayout(app *fiber.App) *layout {
-	l := &layout{handlerCount: app.HandlersCount(), byMethod: map[string][]*hostRoute{}, atRisk: map[*fiber.Route]*hostRoute{}}
+// newLayout inspects an app for one gateway. The caller must hold stackMu.
+func newLayout(app *fiber.App, gateway *hostState) *layout {
+	l := &layout{handlerCount: app.HandlersCount(), byMethod: map[string][]*hostRoute{}, byRoute: map[*fiber.Route]*hostRoute{}}
+	l.missingRoot.text = missingRootText
 	config, isMiddleware := app.Config(), middlewareTest(app)
 
 	for i, stack := range app.Stack() {
 		var routes []*hostRoute
 		for _, route := range stack {
 			pattern := newPathPattern(route.Path, isMiddleware(route), &config)
-			routes = append(routes, &hostRoute{
+			l.byRoute[route] = &hostRoute{
 				route: route, pattern: pattern, decoded: pattern.unescaped(), earlier: slices.Clip(routes),
 				hasOnlyGuards: !slices.ContainsFunc(route.Handlers, func(h fiber.Handler) bool { return kindOf(h) != kindGuard }),
-			})
+			}
+			routes = append(routes, l.byRoute[route])
 		}
 		l.byMethod[config.RequestMethods[i]] = routes
+		l.findRoot(routes, gateway)
 		l.findHazards(routes)
 	}
 	return l
+}
+
+// findRoot counts the handlers that precede the root in the routes of one method, and notes a guard among them.
+func (l *layout) findRoot(routes []*hostRoute, gateway *hostState) {
+	for _, r := range routes {
+		for _, handler := range r.route.Handlers {
+			switch kind := gateway.ownKindOf(handler); {
+			case kind == kindGuard:
+				l.earlyGuard = fmt.Errorf("gateway: on %s, %s", r.route.Path, missingRootText)
+			case kind != kindOther && isRoot(r.route) && r.pattern.isWide():
+				return
+			}
+			r.beforeRoot++
+		}
+	}
 }
 
 // pathPattern matches paths the way Fiber's router does. Fiber has no API that does this for middleware.
@@ -124,3 +144,11 @@ func handlerIndex(host *fiber.Ctx) int {
 	}
 	return int(reflect.ValueOf(host).Elem().FieldByIndex(handlerIndexField).Int())
 }
+
+// position is the place of a handler in the host's routes.
+type position struct {
+	route *fiber.Route
+	index int
+}
+
+func positionOf(host *fiber.Ctx) position { return position{host.Route(), handlerIndex(host)} }

@@ -19,8 +19,8 @@ var errMounted = errors.New("gateway: an app that is mounted can't use Protect, 
 // upstream. For each request that passes, it calls the admitted callback and then the next handler. The Record is valid
 // only during the callback.
 //
-// Protect panics if app already has a route, which would stay open, if it has middleware that would leak data, or
-// if it's ever mounted.
+// Protect panics if app already has a route, which would stay open, if it has a guard without a root Handler or
+// middleware that would leak data, or if it's ever mounted.
 func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Record)) {
 	if app.MountPath() != "" {
 		panic(errMounted)
@@ -32,15 +32,11 @@ func (e Handlers) Protect(app *fiber.App, admitted func(*fiber.Ctx, *request.Rec
 			"and give public paths 'auth: off' in the policy", route.Path))
 	}
 
-	if err := checkBeforeProtect(app, e.routes().table); err != nil {
+	if err := e.checkBeforeProtect(app); err != nil {
 		panic(err)
 	}
 
 	p := &protector{check: &checkpoint{Handlers: e, admitted: admitted}, own: e.newEndpoints(), watcher: e.watcherOf(app)}
-
-	// One middleware isn't enough. Later ones can change the path or method, and if an earlier one changes the path,
-	// Fiber may skip this one. So each later handler gets its own check, once all of them are known.
-	p.watcher.addWrapper(&wrapper{app: app, after: kindProtect, check: p.check, outer: p.checkBefore})
 	app.Hooks().OnListen(func(fiber.ListenData) error {
 		if cookies := p.watcher.layout().unsafeCookies; cookies != nil {
 			return cookies.asError() // Fiber panics with it
@@ -64,6 +60,10 @@ type protector struct {
 }
 
 func (p *protector) handle(host *fiber.Ctx) error {
+	if host == nil {
+		return &identityError{check: p.check}
+	}
+
 	l := p.watcher.layout()
 	if path := belowMount(host); p.own.Observer.IsOwn(path) {
 		return p.own.serve(host, path)
@@ -78,11 +78,6 @@ func (p *protector) handle(host *fiber.Ctx) error {
 	return reportAfter(host, true, p.check.passOn)
 }
 
-// checkBefore returns a handler that checks the request again before it calls next.
-func (p *protector) checkBefore(next fiber.Handler) fiber.Handler {
-	return func(host *fiber.Ctx) error { return p.check.pass(host, next) }
-}
-
 // watchEarlier wraps the middleware already added to app. Any of it, like a cache or a file server, might respond
 // to a request itself, which can be detected only at run time.
 func (p *protector) watchEarlier(app *fiber.App) {
@@ -94,7 +89,7 @@ func (p *protector) watchEarlier(app *fiber.App) {
 			route.Handlers = slices.Clone(route.Handlers) // the routes of different methods share them
 			for i, handler := range route.Handlers {
 				if kindOf(handler) == kindOther {
-					route.Handlers[i] = replace(handler, p.warnIfAnswered(handler))
+					route.Handlers[i] = (&replacement{original: handler, wrapped: p.warnIfAnswered(handler)}).handle
 				}
 			}
 		}

@@ -53,7 +53,7 @@ type hostStream struct {
 // beginStream bills and audits a response that outlives its handler, and watches it until it ends.
 func (g *guardedRequest) beginStream() {
 	host := g.host
-	s := &hostStream{request: g, conn: host.Conn(), isHijacked: host.Hijacked(), stopping: host.Done()}
+	s := &hostStream{request: g, conn: host.Conn(), isHijacked: host.Hijacked(), stopping: stoppingOf(host)}
 	switch body := host.Response.BodyStream().(type) {
 	case net.Conn: // the pipe that SetBodyStreamWriter creates
 		s.pipe = body
