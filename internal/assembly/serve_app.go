@@ -15,9 +15,10 @@ func (g *Gateway) ServeApp(ctx context.Context, app *fiber.App, l net.Listener) 
 		return errors.Join(errors.New("this gateway already served an app or was closed: create a new one"), l.Close())
 	}
 	host := g.stopWith(app)
+	drain := newAppDrain(app.Server())
 
 	failure := g.listenApp(ctx, app, l)
-	g.finishApp(app)
+	g.finishApp(app, drain)
 	if closeErr := host.closeErr.Load(); closeErr != nil {
 		return errors.Join(failure, *closeErr)
 	}
@@ -46,9 +47,11 @@ func (g *Gateway) listenApp(ctx context.Context, app *fiber.App, l net.Listener)
 
 // finishApp waits for in-flight requests and runs the app's shutdown hooks. The hook that closes the gateway gives the
 // work under the app's locks the rest of the same timeout.
-func (g *Gateway) finishApp(app *fiber.App) {
+func (g *Gateway) finishApp(app *fiber.App, drain *appDrain) {
 	ctx, cancel := g.beginDrain()
 	defer cancel()
+
+	drain.run(g.shutdownEnd().Add(-signalTime))
 
 	// The only other error is that the listener is already closed.
 	if err := app.ShutdownWithContext(ctx); errors.Is(err, context.DeadlineExceeded) {
