@@ -99,7 +99,6 @@ func TestClose_MarksBillAsIncompleteIfAHandlerOutlastsIt(t *testing.T) {
 
 	usage := httptest.NewRecorder()
 	request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/usage", nil)
-	request.RemoteAddr = "127.0.0.1:1"
 	start().Admin().ServeHTTP(usage, request)
 	if got := strings.Join(usage.Header().Values("X-Usage-Incomplete"), " "); !strings.Contains(got, "stopped before its final write") {
 		t.Errorf("GET /usage after a restart: got %d with the caveats %q, want one about the gateway that stopped", usage.Code, got)

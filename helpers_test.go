@@ -149,7 +149,6 @@ func (s *site) billOf(project uuid.UUID) bill {
 	s.t.Helper()
 	recorder := httptest.NewRecorder()
 	request := httptest.NewRequestWithContext(s.t.Context(), http.MethodGet, "http://localhost/usage?project="+project.String(), nil)
-	request.RemoteAddr = "127.0.0.1:1"
 	s.Admin().ServeHTTP(recorder, request)
 
 	var rows []bill

@@ -156,7 +156,6 @@ func TestStreamedUploads_TooLargeForTheDiskGetsAWarning(t *testing.T) {
 
 		recorder := httptest.NewRecorder()
 		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/gateways", nil)
-		request.RemoteAddr = "127.0.0.1:1"
 		if s.Admin().ServeHTTP(recorder, request); !strings.Contains(recorder.Body.String(), "free space in TMPDIR") {
 			t.Errorf("GET /gateways: got %s, want a warning about TMPDIR", recorder.Body)
 		}
