@@ -133,7 +133,7 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required b
 	}
 	if refusal, ok := errors.AsType[*auth.Refusal](err); ok {
 		if refusal.Expired != nil {
-			a.recordExpired(r, *refusal.Expired)
+			a.recordExpired(c, r, *refusal.Expired)
 		}
 		return request.Caller{}, r.NotAccepted(refusal)
 	}
@@ -156,7 +156,7 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required b
 	revoked = revoked || caller.Policy.Revoked(principal.KeyID)
 	r.Plan = caller.Policy.Plan
 	r.TrafficInfo.SetCaller(&caller, revoked)
-	if a.OnCredential != nil {
+	if a.OnCredential != nil && (!revoked || !isOperator(c)) {
 		a.OnCredential(principal, revoked, r.Time)
 	}
 	if revoked {
@@ -172,13 +172,17 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required b
 	return caller, nil
 }
 
+// isOperator reports whether the request comes from the console. If an operator pastes a dead key there, the key list
+// mustn't say that a client is still sending it.
+func isOperator(c *fasthttp.RequestCtx) bool { return c.UserValue(OperatorKey{}) != nil }
+
 // recordExpired records an expired credential for the audit log and the key list, so that operators can tell whose
 // requests are failing.
-func (a *Admission) recordExpired(r *request.Record, p auth.Principal) {
+func (a *Admission) recordExpired(c *fasthttp.RequestCtx, r *request.Record, p auth.Principal) {
 	r.SetPrincipal(p)
 	r.Plan = a.Policy().Project(p.Project).Plan
 	r.TrafficInfo.IsExpectedRefusal = true
-	if a.OnExpired != nil {
+	if a.OnExpired != nil && !isOperator(c) {
 		a.OnExpired(p, a.Policy().Project(p.Project).Revoked(p.KeyID), r.Time)
 	}
 }

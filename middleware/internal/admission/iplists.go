@@ -85,7 +85,7 @@ func listRefusal(subject string, verdict iplists.Verdict) error {
 // an app's own lock requests do. A worker must not lose its lock because a list is wrong or its address changed.
 func isExemptFromLists(c *fasthttp.RequestCtx, r *request.Record) bool {
 	isFromHolder := r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String()
-	return isFromHolder || c.UserValue(OperatorKey{}) != nil || request.InProcessOf(c) != nil
+	return isFromHolder || isOperator(c) || request.InProcessOf(c) != nil
 }
 
 func isByIPList(err error) bool {
