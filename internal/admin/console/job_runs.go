@@ -19,8 +19,9 @@ import (
 type Run struct {
 	jobs.Run
 	Failed          bool
-	EndIsLowerBound bool   // true if the run's last renewals may be missing from the history
-	Link            string // path of the page with details
+	EndIsLowerBound bool       // true if the run's last renewals may be missing from the history
+	FreedAt         *time.Time // when an operator freed its lock, according to the history; may be nil
+	Link            string     // path of the page with details
 
 	owner string // fingerprint of the lock token; set only for a reported run
 }
@@ -45,8 +46,13 @@ func (c *Console) abandonedRun(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
+	until := runs[i].EndedAt
+	if freed := runs[i].FreedAt; freed != nil && freed.After(until) { // the request is audited just after the store has freed the lock
+		until = *freed
+	}
+
 	data := &lockData{Project: job.Project, Key: job.Name, History: c.history(), FailedRun: &runs[i]}
-	data.readUntil(ctx, runs[i].EndedAt)
+	data.readUntil(ctx, until)
 	c.render(w, r, http.StatusOK, "lock", data)
 }
 
@@ -174,6 +180,15 @@ func abandonedRuns(job jobs.Row, leases []*ownership.Period, reported []Run) (ru
 	if last := job.LastFailure; last != nil && last.Reason == jobs.ReasonNoResult {
 		runs = slices.DeleteFunc(runs, func(run Run) bool { return run.StartedAt.Equal(last.StartedAt) })
 		runs = append(runs, Run{Run: *last, Failed: true})
+	}
+
+	for i, run := range runs {
+		isFreedLease := func(lease *ownership.Period) bool {
+			return lease.Ending == ownership.Freed && lease.Start.Equal(run.StartedAt)
+		}
+		if at := slices.IndexFunc(leases, isFreedLease); at >= 0 {
+			runs[i].FreedAt = &leases[at].End
+		}
 	}
 	return runs
 }

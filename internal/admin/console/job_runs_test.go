@@ -79,3 +79,17 @@ func TestRun_StartsWithTheReasonForADeadWorkersFailure(t *testing.T) {
 	f.wantOrder(page, "The job failed</b>: no result was reported", "cron-1", job, "History", "due to expire", "!no end was recorded", "Latest requests")
 	f.want(job+"/runs/1", http.StatusNotFound, "Run not found")
 }
+
+func TestRun_SaysThatAnOperatorFreedTheLock(t *testing.T) {
+	f := newFixture(t)
+	started := minutesAgo(5)
+	run := jobs.Run{Worker: "cron-1", StartedAt: started, EndedAt: started.Add(7 * time.Second), Reason: jobs.ReasonNoResult}
+	f.jobs = jobRows{{Project: f.project, Name: "report", State: jobs.Failed, LastFailure: &run}}
+
+	f.logLease("acquire", "cron-1", started, 0)
+	audited := run.EndedAt.Add(3 * time.Millisecond) // the request ends after the store has freed the lock
+	f.log(audit.Event{Time: audited, Operation: "force_release", LockKey: "report", Status: 204, Holder: "cron-1", FencingToken: started.Unix()})
+
+	page := f.click(display.JobPath(f.project, "report"), run.EndedAt.UTC().Format("2 Jan 15:04:05"))
+	f.wantOrder(page, "The job failed", "an operator freed its lock", "History", "freed by an operator", "!no release is recorded")
+}
