@@ -138,7 +138,7 @@ func (c *Console) projectsByLocks(stored *listing) []uuid.UUID {
 
 // isProject reports whether id appears as a project in the policy, the store, the usage records or the audit history.
 func (c *Console) isProject(ctx context.Context, id uuid.UUID) bool {
-	if slices.Contains(c.Policy().IDs(), id) || slices.Contains(c.projectsByLocks(c.listProjects(ctx)), id) {
+	if slices.Contains(c.Policy().IDs(), id) || c.Policy().Project(id).Removed || slices.Contains(c.projectsByLocks(c.listProjects(ctx)), id) {
 		return true
 	}
 

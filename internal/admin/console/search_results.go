@@ -19,10 +19,16 @@ const maxFound = 10
 
 // SearchResults holds all search results other than locks.
 type SearchResults struct {
-	Projects []Project
+	Projects []foundProject
 	Keys     KeyTable
 	Jobs     jobsData
 	Requests foundRequests
+}
+
+// foundProject is a project that matches a search. Several can have the same name if all but one were removed.
+type foundProject struct {
+	Project
+	Removed bool
 }
 
 // foundRequests holds each project's latest events that match an id.
@@ -64,17 +70,19 @@ func (c *Console) findLatestRequests(ctx context.Context, id string) foundReques
 	return found
 }
 
-// findProjects searches only the policy, since no other source has project names.
-func (c *Console) findProjects(text string) []Project {
-	var found []Project
+// findProjects searches only the policy and the registry, since no other source has project names.
+func (c *Console) findProjects(text string) []foundProject {
+	var found []foundProject
 	folded := spelling.Fold(text)
-	for _, id := range c.Policy().IDs() {
+	current := c.Policy()
+	listed := slices.DeleteFunc(current.IDs(), func(id uuid.UUID) bool { return current.Project(id).Removed }) // the file may list one too
+	for _, id := range slices.Concat(listed, c.Registry.RemovedIDs()) {
 		if project := c.projectByID(id); project.matches(folded) {
-			found = append(found, project)
+			found = append(found, foundProject{project, current.Project(id).Removed})
 		}
 	}
 
-	exactMatchesFirst(found, text, func(p Project) string { return p.Name })
+	exactMatchesFirst(found, text, func(p foundProject) string { return p.Name })
 	return found[:min(len(found), maxFound)]
 }
 

@@ -57,3 +57,16 @@ func TestSearch_FirstSaysWhatCouldNotBeSearched(t *testing.T) {
 		})
 	}
 }
+
+func TestSearch_FindsARemovedCustomer(t *testing.T) {
+	f := newFixture(t)
+	f.register("{}", `{"name":"acme"}`)
+	f.succeeds(f.console.Registry.Remove(t.Context(), signup, f.project))
+
+	f.wantOrder("/?q=acm", "Projects", "<b>acme</b>", "removed", "!No match found")
+	for _, text := range []string{"acme", f.project.String()} {
+		if got, want := f.do(http.MethodGet, "/?q="+text, "").Header().Get("Location"), "/projects/"+f.project.String(); got != want {
+			t.Errorf("searching for %s leads to %q, want %q", text, got, want)
+		}
+	}
+}
