@@ -79,7 +79,7 @@ func TestConsole_PausesOnlyThePartWithTheSelection(t *testing.T) {
 
 	api.Close()
 	c.Do(harness.Get("/orders"))
-	b.waitFor("is unreachable")
+	b.waitFor("was unreachable at the last attempt, at ")
 	b.waitFor("Failed in ") // a tile
 	if evaluate[bool](b, "document.body.innerText.includes('All is well')") {
 		t.Error("while the API is unreachable, the page says that all is well")
@@ -91,6 +91,25 @@ func TestConsole_PausesOnlyThePartWithTheSelection(t *testing.T) {
 	evaluate[any](b, "getSelection().empty()")
 	b.waitFor("invoices")
 	b.wantPauseNotice(false, "with nothing selected")
+}
+
+func TestConsole_UpdatesAProjectsPlanWithItsLimits(t *testing.T) {
+	t.Parallel()
+	project := uuid.NewString()
+	onPlan := func(plan string) string {
+		return "plans: {free: {requests_per_day: 5}, pro: {requests_per_day: 777}}\nunlisted_projects: deny\nprojects: {" + project + ": {plan: " + plan + "}}"
+	}
+	policy := harness.WriteFile(t, "policy.yaml", onPlan("free"))
+	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": policy})
+	b := openBrowser(t)
+	b.open(g.AdminURL+"/projects/"+project, "plan free")
+
+	harness.Rewrite(t, policy, onPlan("pro"))
+	g.Signal(syscall.SIGHUP)
+	b.waitFor("777")
+	if heading := evaluate[string](b, "document.querySelector('h1').innerText"); !strings.Contains(heading, "plan pro") {
+		t.Errorf("the heading above the new limits is %q, want it to name the plan pro", heading)
+	}
 }
 
 func TestConsole_ReplacesASelectedVerdict(t *testing.T) {

@@ -37,7 +37,7 @@ func TestConsole_VerdictFollowsRequestsThatAreNotAudited(t *testing.T) {
 			for range 3 {
 				c.Do(harness.Get("/broken"))
 			}
-			untilVerdict("Requests may be failing", "All is well")
+			untilVerdict("Requests may be failing.</b> A request to GATEWAY_UPSTREAM failed at", "All is well")
 
 			c.Do(harness.Get("/working"))
 			untilVerdict("All is well", "Requests may be failing")

@@ -63,6 +63,21 @@ func TestStatus_ReportsGatewayThatMissedAChange(t *testing.T) {
 	}
 }
 
+func TestStatus_DoesNotCountAKeyThatEveryGatewayRefuses(t *testing.T) {
+	t.Parallel()
+	store, secret := harness.StartRedis(t).URL(), harness.NewSecret()
+	a := startWithOwnFiles(t, store, secret)
+	reloadWith(t, a, "GATEWAY_POLICY_FILE", fmt.Sprintf("projects: {%s: {revoked_keys: [leaked]}}", uuid.New()))
+	testkit.Eventually(t, "the first gateway loads the revocation", func() bool { return strings.Contains(fixture.KeyList(t, a), "leaked") })
+	a.UntilAdmin(t, "/readyz", "") // which first writes the key to the store
+
+	startWithOwnFiles(t, store, secret) // its file lacks the key
+	untilCodes(t, a, health.Warning, "policies_differ")
+	if table := fixture.KeyList(t, a); !strings.Contains(table, "revoked, but never used") {
+		t.Errorf("key list while only the store tells the other gateway: %s; want a confirmed revocation", table)
+	}
+}
+
 func TestStatus_ReportsSecretFileMistakesUntilFixed(t *testing.T) {
 	t.Parallel()
 	const setting = "GATEWAY_JWT_SECRET_FILE"

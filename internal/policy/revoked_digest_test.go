@@ -35,3 +35,22 @@ func TestRevocationsDigest_CoversOnlyRevokedKeysAndSuspensions(t *testing.T) {
 		t.Errorf("without a file: got digest %q, want %q, as for an empty list", got, want)
 	}
 }
+
+func TestSuspensionsDigest_IgnoresRevokedKeys(t *testing.T) {
+	digestOf := func(projects string) string {
+		return parse(t, "projects: {"+strings.ReplaceAll(projects, "#", "00000000-0000-4000-8000-00000000000")+"}").SuspensionsDigest()
+	}
+
+	base := digestOf("#1: {suspended: partly}")
+	for projects, wantSame := range map[string]bool{
+		"#1: {suspended: partly, revoked_keys: [a]}, #2: {revoked_keys: [b]}": true,
+
+		"#1: {suspended: fully}":  false,
+		"#2: {suspended: partly}": false,
+		"#1: {}":                  false,
+	} {
+		if got := digestOf(projects); (got == base) != wantSame {
+			t.Errorf("projects %s: got digest %s, want it to equal %s: %t", projects, got, base, wantSame)
+		}
+	}
+}

@@ -72,7 +72,9 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 	data.addTraffic(byHour, hours, c.Start != nil)
 
 	if c.AuditForwarded() != configs.AuditAll { // the history, which covers all gateways, can't show a recovery
-		data.Failures.MayBeOngoing = c.MayBeFailing(auditlog.FailureSpan)
+		if route, at := c.Unrecovered(auditlog.FailureSpan); !at.IsZero() {
+			data.Failures.Unrecovered = &report.RouteFailure{Route: route, At: at}
+		}
 	}
 	data.addNotices(current.Notices)
 	data.Fleet = Fleet{current.Fleet, c.Alone}
@@ -87,7 +89,7 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 func (data *overviewData) addNotices(notices []health.Notice) {
 	data.Notices = notices
 	isReported := data.Failures.Sentence != "" || slices.ContainsFunc(notices, isAboutFailingAPI)
-	data.MayBeFailing = data.Failures.MayBeOngoing && !isReported
+	data.MayBeFailing = data.Failures.Unrecovered != nil && !isReported
 	data.IsAPIFailing = isReported || (data.MayBeFailing && data.Failures.Count != "")
 	if len(notices) > 0 && notices[0].Severity == health.Critical {
 		data.Critical = notices[0].Title

@@ -34,12 +34,12 @@ func TestOverview_TilesAgreeWithANoticeAboutTheAPI(t *testing.T) {
 	f := newTrafficFixture(t)
 	f.gateways = unreachable
 	f.send(3, failed)
-	f.wantOrder("/", "is unreachable", "Failed in 5 minutes</a><b>3</b>", "!Failed at the API</a>")
+	f.wantOrder("/", "was unreachable at the last attempt", "Failed in 5 minutes</a><b>3</b>", "!Failed at the API</a>")
 
 	// The notice can outlast the failures, or come before they're counted.
 	f = newTrafficFixture(t)
 	f.gateways = unreachable
-	f.wantOrder("/", "is unreachable", "!Failed in", "!Failed at the API</a>")
+	f.wantOrder("/", "was unreachable at the last attempt", "!Failed in", "!Failed at the API</a>")
 
 	f = newTrafficFixture(t)
 	f.send(3, failed)
@@ -79,6 +79,17 @@ func TestOverview_IsNotGreenUntilAFailedRouteSucceeds(t *testing.T) {
 	}
 }
 
+func TestOverview_NamesTheRouteThatHasNotRecovered(t *testing.T) {
+	f := newTrafficFixture(t)
+	failedAt := map[string]time.Time{"/older": minutesAgo(4), "/rare": minutesAgo(3), "/recovered": minutesAgo(2)}
+	for route, at := range failedAt {
+		f.log(audit.Event{RequestID: "on" + route, Time: at, Operation: audit.Forward, Method: "GET", Path: route, Route: route, Status: 500})
+	}
+	f.log(audit.Event{Time: minutesAgo(1), Operation: audit.Forward, Method: "GET", Path: "/recovered", Route: "/recovered", Status: 200})
+
+	f.wantOrder("/", "Requests may be failing", "A request to /rare failed at", failedAt["/rare"].UTC().Format(time.TimeOnly))
+}
+
 // A phone shows only the first three notices.
 func TestOverview_PutsTheAPIBeforeJobs(t *testing.T) {
 	for name, failingFor := range map[string]time.Duration{"warnings": time.Minute, "critical": time.Hour} {
@@ -92,10 +103,10 @@ func TestOverview_PutsTheAPIBeforeJobs(t *testing.T) {
 			failed := forwarded(shop, "GET /a", 0)
 			failed.Status = http.StatusBadGateway
 			f.send(10, failed)
-			f.wantOrder("/", "<main", "is unreachable", "backup of", "invoices of", "report of")
+			f.wantOrder("/", "<main", "was unreachable at the last attempt", "backup of", "invoices of", "report of")
 
 			f.store.err = http.ErrServerClosed
-			f.wantOrder("/", "<main", "The store is unavailable", "is unreachable", "backup of")
+			f.wantOrder("/", "<main", "The store is unavailable", "was unreachable at the last attempt", "backup of")
 		})
 	}
 }

@@ -13,6 +13,13 @@ func TestNotices_ListWhichGatewaysDiffer(t *testing.T) {
 		return fleet.Gateway{Name: name, RevocationsDigest: digest, RevocationsDifferSince: new(time.Now().Add(-ago))}
 	}
 	a := fleet.Gateway{Name: "a", RevocationsDigest: "new", PolicyLoaded: time.Date(2026, 7, 1, 9, 30, 0, 0, time.UTC)}
+	refusing := func(file, keys, suspensions string) fleet.Gateway {
+		g := differing(file, file, time.Hour)
+		g.RefusedKeysDigest = keys
+		g.SuspensionsDigest = suspensions
+		return g
+	}
+	current := refusing("new", "all", "none")
 	silent := differing("gone", "older", time.Hour)
 	silent.Silent = true
 
@@ -32,6 +39,12 @@ func TestNotices_ListWhichGatewaysDiffer(t *testing.T) {
 		"silent gateway": {
 			[]fleet.Gateway{a, differing("b", "old", time.Second), silent}, []string{"warning gateway_silent", "warning revocations_differ|!gone"},
 		},
+
+		"the store has filled in an old file": {[]fleet.Gateway{current, refusing("old", "all", "none")}, nil},
+		"the store hasn't yet":                {[]fleet.Gateway{current, refusing("old", "some", "none")}, []string{"critical revocations_differ"}},
+		"only suspensions differ":             {[]fleet.Gateway{current, refusing("old", "all", "one")}, []string{"critical revocations_differ"}},
+		"0.30.0 has an old file":              {[]fleet.Gateway{current, refusing("old", "", "")}, []string{"critical revocations_differ"}},
+		"0.30.0 has the same file":            {[]fleet.Gateway{current, refusing("new", "", "")}, nil},
 
 		"signing keys": {
 			[]fleet.Gateway{{Name: "a", KeysDigest: "k1"}, {Name: "b", KeysDigest: "k2"}, {Name: "c", KeysDigest: "k1"}},

@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/transport/upstream"
 )
 
 // silenceCriticalFor is how long after a gateway's last report its silence is treated as critical. This is long enough
@@ -73,6 +74,14 @@ func (f Fleet) reported() (found []finding) {
 func problemOf(instance fleet.Instance) health.Problem {
 	problem := health.InstanceFailing.About(cmp.Or(instance.Address, instance.Host), instance.Service)
 	problem.Title = fmt.Sprintf("the instance %s is %s", problem.Subject, instance.State)
+
+	// The gateway finds out that an instance is back only when it has a request for it.
+	if instance.State == upstream.Unreachable {
+		problem.Title = fmt.Sprintf("the instance %s was unreachable at the last attempt", problem.Subject)
+	}
+	if instance.LastAttempt != nil {
+		problem.Title += ", at " + display.Clock(time.Now(), *instance.LastAttempt) + " UTC"
+	}
 	return problem
 }
 

@@ -2,6 +2,7 @@ package auditlog
 
 import (
 	"context"
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -57,26 +58,27 @@ func (s Search) RecentFailures(ctx context.Context) (summary report.FailureSumma
 
 	hasSuccesses := s.Forwarded == configs.AuditAll
 	if hasSuccesses && summary.Sentence == "" { // only a few requests failed, so this takes only a few searches
-		summary.MayBeOngoing = !s.haveRecovered(ctx, failures.LatestByRoute())
+		summary.Unrecovered = s.latestUnrecovered(ctx, failures.LatestByRoute())
 	}
 	return summary, nil
 }
 
-// haveRecovered reports whether the history shows a success on each route since the time given for it.
-func (s Search) haveRecovered(ctx context.Context, failedAt map[string]time.Time) bool {
+// latestUnrecovered returns the latest of the routes' failures after which the history shows no success, or nil.
+func (s Search) latestUnrecovered(ctx context.Context, failedAt map[string]time.Time) *report.RouteFailure {
 	// The gateway can respond to a preflight without the API.
 	isFromAPI := func(e *audit.Entry) bool { return e.Method != http.MethodOptions && e.Code == "" }
 
-	for route, since := range failedAt {
+	newestFirst := func(a, b string) int { return failedAt[b].Compare(failedAt[a]) }
+	for _, route := range slices.SortedFunc(maps.Keys(failedAt), newestFirst) {
 		page, err := s.Archive.Find(ctx, audit.Query{
 			Classes: []audit.Class{audit.Forwarded}, Operation: audit.Forward, Route: route, AnyStatus: []int{1, 2, 3},
-			Since: since, Limit: maxSuccesses, MaxScan: failureScan,
+			Since: failedAt[route], Limit: maxSuccesses, MaxScan: failureScan,
 		})
 		if err != nil || !slices.ContainsFunc(page.Entries, isFromAPI) {
-			return false
+			return &report.RouteFailure{Route: route, At: failedAt[route]}
 		}
 	}
-	return true
+	return nil
 }
 
 // readFailures calls add with the most recent events that match q. If it hits a limit, it returns the position where it stopped.

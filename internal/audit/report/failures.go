@@ -85,9 +85,15 @@ type FailureSummary struct {
 	Count    string // number of failed requests, like "148" or "at least 148"
 	Span     string // how far back the count goes, like "5 minutes"
 
-	// MayBeOngoing is true if a route has no recorded success since its last failure. It's set only if Sentence is empty
-	// and successes are audited.
-	MayBeOngoing bool
+	// Unrecovered is the latest failure whose route has no recorded success since, or nil. It's set only if Sentence is
+	// empty and successes are audited.
+	Unrecovered *RouteFailure
+}
+
+// RouteFailure is a route's last failed request.
+type RouteFailure struct {
+	Route string // may be empty
+	At    time.Time
 }
 
 // Summary returns the [Failures.Sentence] together with its figures. f must not be used afterward.

@@ -41,6 +41,7 @@ type Set struct {
 	stored  keySet   // keys in the store at the last read; nil until the store has responded
 	unsaved []string // names of the keys that the store lacks and has space for
 	leftOut int      // number of keys that the store has no space for
+	digest  string   // cached result of Digest; empty after a change
 }
 
 // New returns the revocations of a gateway that starts with the given policy. It keeps applied up to date.
@@ -81,6 +82,7 @@ func (s *Set) Load(names []string) {
 // update applies the known keys, and finds those that the store lacks.
 func (s *Set) update() {
 	s.applied.Set(maps.Keys(s.known))
+	s.digest = ""
 	if s.stored == nil {
 		return
 	}

@@ -8,7 +8,7 @@ import (
 
 // lastFailures remembers the routes whose latest request failed. It's safe for concurrent use.
 type lastFailures struct {
-	byRoute sync.Map // route name to *atomic.Int64: the Unix time of its last failure, or 0 after a success
+	byRoute sync.Map // route name to *atomic.Int64: the time of its last failure in Unix nanoseconds, or 0 after a success
 }
 
 func (l *lastFailures) note(r *Request) {
@@ -21,21 +21,28 @@ func (l *lastFailures) note(r *Request) {
 	isSuccess := r.ForRoute == Good && !r.IsErrorStatus
 	switch {
 	case r.ForRoute == Failed:
-		failedAt.Store(time.Now().Unix())
+		failedAt.Store(time.Now().UnixNano())
 	case isSuccess && hasFailed && failedAt.Load() != 0: // most successes write nothing, so they don't contend
 		failedAt.Store(0)
 	}
 }
 
-// MayBeFailing reports whether a request to a watched route failed within the span, with no success on that route since.
-// It has no effect on the votes.
-func (m *Monitor) MayBeFailing(span time.Duration) bool {
-	since := time.Now().Add(-span).Unix()
+// Unrecovered returns the latest failure within the span whose watched route has had no success since. The time is zero
+// if there is none. It has no effect on the votes.
+func (m *Monitor) Unrecovered(span time.Duration) (displayName string, at time.Time) {
+	latest := time.Now().Add(-span).UnixNano()
 	for route, isWatched := range m.watchedRoutes() {
 		value, _ := m.lastFailures.byRoute.Load(route)
-		if failedAt, ok := value.(*atomic.Int64); ok && isWatched && failedAt.Load() > since {
-			return true
+		failedAt, hasFailed := value.(*atomic.Int64)
+		if !hasFailed || !isWatched {
+			continue
+		}
+
+		if when := failedAt.Load(); when > latest {
+			latest = when
+			displayName = failingRoute{name: route}.target()
+			at = time.Unix(0, when)
 		}
 	}
-	return false
+	return displayName, at
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-func TestMayBeFailing_LastsUntilTheRouteSucceeds(t *testing.T) {
+func TestUnrecovered_LastsUntilTheRouteSucceeds(t *testing.T) {
 	for name, c := range map[string]struct {
 		next Request
 		wait time.Duration
@@ -26,11 +26,13 @@ func TestMayBeFailing_LastsUntilTheRouteSucceeds(t *testing.T) {
 				m := startOn(t, lists.InMemory())
 				m.Note(&Request{Route: "/removed", ForRoute: Failed})
 				m.Note(&Request{ForRoute: Failed})
+				failed := time.Now()
 				m.Note(&c.next)
 				time.Sleep(c.wait)
 
-				if got := m.MayBeFailing(5 * time.Minute); got != c.want {
-					t.Errorf("MayBeFailing after a failure and %s: got %t, want %t", name, got, c.want)
+				route, at := m.Unrecovered(5 * time.Minute)
+				if isNamed := route == "GATEWAY_UPSTREAM" && at.Equal(failed); isNamed != c.want || at.IsZero() == c.want {
+					t.Errorf("after a failure at %v and %s: got the route %q and the time %v, want that failure: %t", failed, name, route, at, c.want)
 				}
 			})
 		})

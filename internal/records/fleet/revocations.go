@@ -6,16 +6,29 @@ import (
 	"time"
 )
 
-// RevocationsDiffer reports whether the revocations in another gateway's policy file differ from this one's.
-func (f *Fleet) RevocationsDiffer(ctx context.Context) (bool, error) {
-	others, err := f.others(ctx)
-	return revocationsDiffer(f.config.Describe().RevocationsDigest, others), err
+// Mismatch says what some gateways may accept although others refuse it. The zero value means that they agree.
+type Mismatch struct{ Keys, Suspensions bool }
+
+// MismatchOf compares the gateways that aren't silent. Policy files that list different keys are harmless once the store
+// has told every gateway about all of them.
+func MismatchOf(gateways []Gateway) (found Mismatch) {
+	reporting := slices.DeleteFunc(slices.Clone(gateways), func(g Gateway) bool { return g.Silent })
+	if !slices.ContainsFunc(reporting, func(g Gateway) bool { return g.RevocationsDigest != reporting[0].RevocationsDigest }) {
+		return found
+	}
+
+	for _, g := range reporting {
+		isUnknown := g.RefusedKeysDigest == "" // 0.30.0 reports only its file
+		found.Keys = found.Keys || isUnknown || g.RefusedKeysDigest != reporting[0].RefusedKeysDigest
+		found.Suspensions = found.Suspensions || g.SuspensionsDigest != reporting[0].SuspensionsDigest
+	}
+	return found
 }
 
-// revocationsDiffer reports whether any other gateway's revocations digest differs from ours. It ignores silent
-// gateways.
-func revocationsDiffer(own string, others []Gateway) bool {
-	return slices.ContainsFunc(others, func(g Gateway) bool { return !g.Silent && g.RevocationsDigest != own })
+// RevocationsDiffer reports whether the gateways may differ in the keys that they refuse, or in their suspensions.
+func (f *Fleet) RevocationsDiffer(ctx context.Context) (bool, error) {
+	others, err := f.others(ctx)
+	return MismatchOf(append(others, f.config.Describe())) != Mismatch{}, err
 }
 
 // recordDifference records when this gateway first saw that another gateway's revocations differ from its own. It
@@ -24,7 +37,7 @@ func revocationsDiffer(own string, others []Gateway) bool {
 // A policy update doesn't reset the time. If it did, frequent updates would make the difference always look recent,
 // even if one gateway received none of them.
 func (f *Fleet) recordDifference(others []Gateway) {
-	if revocationsDiffer(f.config.Describe().RevocationsDigest, others) {
+	if MismatchOf(slices.Concat(others, []Gateway{f.config.Describe()})) != (Mismatch{}) {
 		f.differSince.CompareAndSwap(nil, new(time.Now().UTC().Truncate(time.Millisecond)))
 	} else {
 		f.differSince.Store(nil)

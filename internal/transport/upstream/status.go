@@ -1,6 +1,9 @@
 package upstream
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // Instance states.
 const (
@@ -17,6 +20,8 @@ type Status struct {
 	Address string // IP:PORT; empty if the host has no known address
 	State   string
 	Active  int // number of in-flight requests
+
+	LastAttempt time.Time // when the last attempt to reach it failed; meaningful only if it's Unreachable
 }
 
 // Status returns the status of each instance, ordered by host as in the URL. A host with no known address gets one entry.
@@ -28,11 +33,11 @@ func (p *Pool) Status() (all []Status) {
 	for _, host := range p.url.Hosts() {
 		for _, i := range p.instances {
 			if i.host == host {
-				all = append(all, Status{Service: service, Host: host, Address: i.address, State: p.state(i), Active: i.active})
+				all = append(all, Status{Service: service, Host: host, Address: i.address, State: p.state(i), Active: i.active, LastAttempt: i.skippedAt})
 			}
 		}
 		if !slices.ContainsFunc(all, func(s Status) bool { return s.Host == host }) {
-			all = append(all, Status{Service: service, Host: host, State: p.stateWithoutAddress()})
+			all = append(all, Status{Service: service, Host: host, State: p.stateWithoutAddress(), LastAttempt: p.lookupStarted})
 		}
 	}
 	return all

@@ -1,6 +1,9 @@
 package upstream
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 // serveOne simulates one successful request.
 func (n *network) serveOne() {
@@ -49,8 +52,11 @@ func TestStatus_FailingAddressOfADualStackHostIsUnreachable(t *testing.T) {
 	} {
 		simulate(t, "::1 127.0.0.2", func(t *testing.T, n *network) {
 			fail(n)
-			if got := n.Status()[0].State; got != Unreachable {
-				t.Errorf("%s: the address is %s, want %s", name, got, Unreachable)
+			failed := time.Now()
+			time.Sleep(5 * time.Minute)
+
+			if got := n.Status()[0]; got.State != Unreachable || failed.Sub(got.LastAttempt).Abs() > time.Second {
+				t.Errorf("%s: the address is %s as of %v, want %s as of %v", name, got.State, got.LastAttempt, Unreachable, failed)
 			}
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -126,6 +127,8 @@ type Instance struct {
 	Address string // IP:PORT; empty until the host is resolved
 	State   string // unused (no request yet), up, failing (it responds with errors) or unreachable
 	Active  int    // number of in-flight requests, including open WebSockets and event streams
+
+	LastAttempt time.Time // when the last attempt to reach it failed; meaningful only if it's unreachable
 }
 
 // Instances returns the instances of all upstreams, ordered by service.
