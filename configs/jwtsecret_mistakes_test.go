@@ -93,6 +93,8 @@ func TestSecretFile_RefusesGuessableLineAmongSeveral(t *testing.T) {
 		"Production signing secret, rotated in March",
 		"Production\tsigning\tsecret,\trotated\tin\tMarch",
 		"Production\u00a0signing\u00a0secret,\u00a0rotated\u00a0in\u00a0March",
+		"生产环境的签名密钥，三月份已经轮换过",
+		"Signaturschlüssel-für-die-Produktion",
 		strings.Repeat("=", 40),
 		strings.Repeat("─", 40),
 		strings.Repeat("changeme", 4),
@@ -106,11 +108,25 @@ func TestSecretFile_RefusesGuessableLineAmongSeveral(t *testing.T) {
 	}
 }
 
+func TestSecretFile_TakesNoCommentInAnotherScriptForASecret(t *testing.T) {
+	const comment = "#生产环境的签名密钥，三月份已经轮换过"
+	accept(t, secretFile(t, comment+"\n"+random), "")
+	refuse(t, secretFile(t, comment), "the file has only comments")
+}
+
+// Random bytes can include a line break. Treating one part as a note would change the secret.
+func TestSecretFile_SaysThatABinarySecretWithALineBreakIsNotText(t *testing.T) {
+	refuse(t, secretFile(t, "\x9c\x80\x9c\n"+random), "line 1: the secret isn't text")
+	refuse(t, secretFile(t, "k\n\x9c\x80"+random), "line 2: the secret isn't text")
+}
+
 func TestFollowKeys_SurvivesMistakesInTheSecretFile(t *testing.T) {
 	// A, B and C expand to random secrets, W and N to sentences, s to a string that is one byte too short, and n to a short note.
+	// Z expands to a note in Chinese, and L to one in Latin-1.
 	expand := strings.NewReplacer(
 		"A", "a"+random[:31], "B", "b"+random[:31], "C", "c"+random[:31], "s", "s"+random[:30],
 		"W", "correct horse battery staple, twice over", "N", "Production signing secret, rotated in March", "n", "the new one",
+		"Z", "生产环境的签名密钥，三月份已经轮换过", "L", "neuer Schl\xfcssel",
 	).Replace
 
 	for name, c := range map[string]struct {
@@ -136,6 +152,9 @@ func TestFollowKeys_SurvivesMistakesInTheSecretFile(t *testing.T) {
 		"a short comment is joined":        {[]string{"A", "A# n\nB"}, "A B", 2},
 		"a note is joined to the last one": {[]string{"A\nB", "A\nBN\nC"}, "A B C", 2},
 		"a note is skipped":                {[]string{"A", "N\nA"}, "A", 1},
+		"a note in Chinese is skipped":     {[]string{"A", "Z\nA"}, "A", 1},
+		"a note in Chinese is joined":      {[]string{"A", "AZ\nB"}, "A B", 2},
+		"a note in Latin-1 is skipped":     {[]string{"A", "L\nB"}, "B", 1},
 		"a note stays skipped":             {[]string{"A", "N\nA", "N\nA\nB"}, "A B", 1},
 		"a leaked secret goes with a note": {[]string{"A", "N\nn\nB"}, "B", 2},
 		"a note becomes a comment":         {[]string{"A", "N\nA", "# N\nA"}, "A", 0},

@@ -72,9 +72,10 @@ func TestSecretFile_ErrorsExplainTheCause(t *testing.T) {
 
 func TestSecretFile_GivesTheSameSecretsInEveryTextEncoding(t *testing.T) {
 	for text, want := range map[string][]string{
-		random:        {random},
-		random + "\n": {random},
-		header + "\n" + random + "\n\n" + random + "ü": {random, random + "ü"},
+		random:                       {random},
+		random + "\n":                {random},
+		header + "\n" + random + "ü": {random + "ü"},
+		header + "\n" + random + "\n\n" + random + "u": {random, random + "u"},
 	} {
 		for name, saved := range testkit.SavedForms(text) {
 			if got := secretTexts(accept(t, secretFile(t, saved), "")); !slices.Equal(got, want) {

@@ -15,7 +15,7 @@ const PublicKeyAdvice = `put a JWK into GATEWAY_JWKS_FILE, as {"keys":[…]}, an
 const (
 	Joined = "a new secret was appended to an old one without a line break; the old secret works until a restart, " +
 		"so split the line, and keep the old secret unless it leaked"
-	Guessable = "a line with spaces or hardly any distinct characters can't be one of several secrets; " +
+	Guessable = "a line with spaces, non-ASCII text or hardly any distinct characters can't be one of several secrets; " +
 		"if it's a note, start it with #, and replace any keys that it signed; " +
 		"if it's a passphrase, follow docs/keys.md#replace-a-passphrase"
 )

@@ -1,6 +1,9 @@
 package input
 
-import "regexp"
+import (
+	"regexp"
+	"strings"
+)
 
 // These rules apply to every file with one secret per line. Pass each line through [Trim] first.
 
@@ -31,6 +34,12 @@ var (
 // IsComment reports whether a line is a comment in one of the usual formats, or the BEGIN or END line of a PEM block.
 // Such lines are easy to guess, so they must never be accepted as a secret.
 func IsComment(line string) bool { return secretComment.MatchString(line) }
+
+// MayBeProse reports whether a line has anything but visible ASCII characters. A generated secret never does, but a
+// note usually has spaces, or is in a script that needs none.
+func MayBeProse(line string) bool {
+	return strings.ContainsFunc(line, func(r rune) bool { return r <= ' ' || r > '~' })
+}
 
 // OtherFormat returns the name of the format that a line seems to be in, such as "an assignment". It returns "" if the
 // line looks like a bare secret.
