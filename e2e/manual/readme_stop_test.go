@@ -1,7 +1,6 @@
 package manual
 
 import (
-	"net/http"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -20,7 +19,9 @@ func TestReadme_MiddlewareBillsEverythingOnSIGTERM(t *testing.T) {
 	redis, address := harness.StartRedis(t), redistest.FreeAddr(t)
 	g := harness.New(t, harness.Settings{"GATEWAY_STORE": redis.URL()}) // started later, to read the bill
 
-	source := strings.ReplaceAll(fixture.CodeBlocks(t, readmeSection(t, "Use it as middleware"), "go")[0], "127.0.0.1:3000", address)
+	section := readmeSection(t, "Use it as middleware")
+	policy := harness.WriteFile(t, "policy.yaml", strings.Split(harness.ReadFile(t, section), "`")[1]) // the first code span
+	source := strings.NewReplacer("127.0.0.1:3000", address, "policy.yaml", policy).Replace(fixture.CodeBlocks(t, section, "go")[0])
 	program := filepath.Join(t.TempDir(), "app")
 	if err := harness.Build(harness.RepoPath("."), harness.WriteFile(t, "main.go", source), program); err != nil {
 		t.Fatal(err)
@@ -30,10 +31,11 @@ func TestReadme_MiddlewareBillsEverythingOnSIGTERM(t *testing.T) {
 	app := harness.StartProcess(t, harness.CommandOf(t, program, environ))
 	app.UntilListening(address)
 
-	client := g.Via("http://"+address).Client(t, uuid.New())
+	project := uuid.New()
+	client := g.Via("http://"+address).Client(t, project)
 	for range requests {
-		if got := client.Do(harness.Get("/hello")); got.Status != http.StatusOK {
-			t.Fatalf("got %v, want 200", got)
+		if got := client.Do(harness.Get("/hello")); got.Body != "Hello, "+project.String() || got.Number("X-RateLimit-Limit") != 1000 {
+			t.Fatalf("got %v with the headers %v, want a greeting for %s and a limit of 1000", got, got.Header, project)
 		}
 	}
 	app.Signal(syscall.SIGTERM)
