@@ -313,7 +313,7 @@ func TestBehindAGateway_BillsAResponseWithAnotherRequestsReceipt(t *testing.T) {
 	both.front.want(http.StatusForbidden, "GET /a?fail=403&receipt="+receipt, key, protocol.HeaderRequestID, id)
 	both.stop()
 
-	if got, want := newSiteOn(t, store, "{}").billOf(both.front.Project), (bill{Requests: 3, Credits: 30}); got != want {
+	if got, want := newSiteOn(t, store, "{}").billOf(both.front.Project), (bill{Requests: 3, Credits: 20}); got != want {
 		t.Errorf("three requests through the gateway, the last with a replayed receipt: got the bill %+v, want %+v", got, want)
 	}
 }

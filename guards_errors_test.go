@@ -19,15 +19,15 @@ import (
 func TestAdaptor_BillsAndAuditsTheStatusThatTheAppSends(t *testing.T) {
 	t.Parallel()
 	var calls int // the cases run one at a time
-	notFound := func(c *fiber.Ctx, err error) error {
+	ignoreMissing := func(c *fiber.Ctx, err error) error {
 		calls++
 		if !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		return c.SendStatus(http.StatusNotFound)
+		return c.SendStatus(http.StatusNoContent)
 	}
-	mapErrors := func(c *fiber.Ctx) error { return notFound(c, c.Next()) }
-	custom := fiber.Config{ErrorHandler: notFound}
+	mapErrors := func(c *fiber.Ctx) error { return ignoreMissing(c, c.Next()) }
+	custom := fiber.Config{ErrorHandler: ignoreMissing}
 
 	for _, c := range []struct {
 		name   string
@@ -51,10 +51,10 @@ func TestAdaptor_BillsAndAuditsTheStatusThatTheAppSends(t *testing.T) {
 
 			calls = 0
 			id := uuid.NewString()
-			s.want(http.StatusNotFound, "GET /", s.Key(auth.Grant{}), "X-Volcano-Request-Id", id)
+			s.want(http.StatusNoContent, "GET /", s.Key(auth.Grant{}), "X-Volcano-Request-Id", id)
 			server.Close()
-			if events := s.events(id); len(events) != 1 || events[0].Status != http.StatusNotFound || calls != 1 {
-				t.Errorf("got the events %+v after %d calls of the error handler, want one with status 404 after one call", events, calls)
+			if events := s.events(id); len(events) != 1 || events[0].Status != http.StatusNoContent || calls != 1 {
+				t.Errorf("got the events %+v after %d calls of the error handler, want one with status 204 after one call", events, calls)
 			}
 			want := bill{Requests: 1, Credits: 5}
 			if got := testkit.Await(want, func() bill { return s.billOf(s.Project) }); got != want {
