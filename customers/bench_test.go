@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -152,13 +153,23 @@ func (call timedCall) measure(b *testing.B, c *customers.Client, all []customer)
 	}
 
 	b.ReportAllocs()
+	var cpuTime time.Duration
 	const stride = 7919 // a prime, so that the calls are spread over all customers
 	for i := 0; b.Loop(); i++ {
 		s := &subject{Client: c, customer: all[i*stride%len(all)], ctx: b.Context(), size: len(all)}
 		untimed(call.before, s)
+		before := cpuTimeSoFar(b)
 		must(b, call.run(s))
+		cpuTime += cpuTimeSoFar(b) - before
 		untimed(call.after, s)
 	}
+	b.ReportMetric(cpuTime.Seconds()*1e6/float64(b.N), "cpu-µs/op") // leaves out PostgreSQL's work
+}
+
+func cpuTimeSoFar(b *testing.B) time.Duration {
+	var usage syscall.Rusage
+	must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
 var timedCalls = []timedCall{
@@ -166,6 +177,8 @@ var timedCalls = []timedCall{
 	{name: "Find", run: func(s *subject) error { return errorOf(s.Find(s.ctx, s.name)) }},
 	{name: "Keys", run: func(s *subject) error { return errorOf(s.Keys(s.ctx, s.id)) }},
 	{name: "Quota", run: func(s *subject) error { return errorOf(s.Quota(s.ctx, s.id)) }},
+	{name: "Usage", run: func(s *subject) error { return errorOf(s.Usage(s.ctx, s.id, customers.UsageQuery{})) }},
+	{name: "UsageOfKey", run: func(s *subject) error { return errorOf(s.Usage(s.ctx, s.id, customers.UsageQuery{Key: s.keyID})) }},
 	{name: "Requests", run: func(s *subject) error { return errorOf(s.Requests(s.ctx, s.id, s.requestID)) }},
 	{name: "Changes", run: func(s *subject) error { return firstError(s.Changes(s.ctx, s.id)) }},
 	{name: "Bill", run: (*subject).readBill},
@@ -175,6 +188,7 @@ var timedCalls = []timedCall{
 	{name: "Remove", before: (*subject).add, run: (*subject).remove},
 	{name: "IssueKey", run: (*subject).issue, after: (*subject).revoke},
 	{name: "AdoptKey", run: (*subject).adopt, after: (*subject).revoke},
+	{name: "UpdateKey", run: (*subject).updateKey},
 	{name: "ExpireKey", before: (*subject).issue, run: (*subject).expire},
 	{name: "RevokeKey", before: (*subject).issue, run: (*subject).revoke},
 	{name: "RevokeSignedKey", run: func(s *subject) error { return errorOf(s.RevokeSignedKey(s.ctx, s.id, rand.Text())) }},
@@ -214,6 +228,10 @@ func (s *subject) adopt() error {
 	key, err := s.AdoptKey(s.ctx, s.id, customers.Adoption{SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(rand.Text())))})
 	s.keyID = key.ID
 	return err
+}
+
+func (s *subject) updateKey() error {
+	return errorOf(s.UpdateKey(s.ctx, s.id, s.keyID, customers.Limit("credits_per_day", time.Now().UnixMicro()%1e9+1)))
 }
 
 func (s *subject) expire() error { return errorOf(s.ExpireKey(s.ctx, s.id, s.keyID, time.Now())) }

@@ -86,8 +86,3 @@ func (d *draft) update(known Key, sent members) (UpdatedKey, error) {
 	}
 	return UpdatedKey{Key: key, Warnings: warnings}, nil
 }
-
-// ShortenExpiry is the former name of Update.
-func (r *Registry) ShortenExpiry(ctx context.Context, author Author, project uuid.UUID, id string, body []byte) (UpdatedKey, error) {
-	return r.Update(ctx, author, project, id, body)
-}

@@ -162,7 +162,7 @@ func TestUsage_AddsCreditColumnsOnceBackupEnds(t *testing.T) {
 	must(t, add(tables))
 	backup := server.Connect(t)
 	_, err = backup.Exec(t.Context(), `ALTER TABLE gateway_audit.usage DROP credits, DROP over_credits_per_day, DROP over_credits_per_month;
-		DROP FUNCTION gateway_audit.add_usage_with_credits; DELETE FROM gateway_audit.additions WHERE topic = 'usage' AND version = 2`)
+		DROP FUNCTION gateway_audit.add_usage_with_credits; DELETE FROM gateway_audit.additions WHERE topic = 'usage' AND version >= 2`)
 	must(t, err)
 	tables.migrated.Store(false)
 
