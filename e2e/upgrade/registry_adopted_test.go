@@ -45,6 +45,7 @@ func TestRegistry_SharesAdoptedKeys(t *testing.T) {
 
 	f.Gateways = [2]*harness.Gateway{current, previous}
 	f.Change(http.MethodDelete, olderRevoked.KeyPath(), "")
+	f.Change(http.MethodPost, fixture.RegistryPath(removed.Project)+"/restore", "")
 	f.UntilNoProblem()
 
 	wantKeysAt := func(g *harness.Gateway) {
