@@ -58,8 +58,16 @@ func (f *historyFile) open() (*bbolt.DB, error) {
 		return f.db, f.err
 	}
 
+	// Every commit writes the list of free pages, and a map would have to be sorted first. That dominates the small
+	// commits of the usage file, such as a registry change's receipt. NoFreelistSync would avoid the write, but lets a
+	// damaged file crash the gateway; see savesFreelist.
+	options := bbolt.Options{Timeout: time.Millisecond, FreelistType: bbolt.FreelistMapType}
+	if isUsageFile := f.rows == nil; isUsageFile {
+		options.FreelistType = bbolt.FreelistArrayType
+	}
+
 	err := guard(func() (err error) {
-		f.db, err = bbolt.Open(f.path, 0o600, &bbolt.Options{Timeout: time.Millisecond, FreelistType: bbolt.FreelistMapType})
+		f.db, err = bbolt.Open(f.path, 0o600, &options)
 		return err
 	})
 	if errors.Is(err, bolterrors.ErrInvalid) {
