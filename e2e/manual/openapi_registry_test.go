@@ -41,7 +41,7 @@ func (a *apiCheck) registry(t *testing.T) {
 	}
 
 	for _, name := range []string{
-		"checkProject", "createProject", "getBill", "changeProject", "getProject", "getQuota", "findRequests", "listProjects",
+		"checkProject", "createProject", "getBill", "changeProject", "getProject", "getQuota", "getUsage", "findRequests", "listProjects",
 		"expireKey", "revokeKey", "listKeys", "removeProject", "listChanges", "acceptLosses",
 	} {
 		a.send(manager, name, calls[name], 200)
@@ -52,6 +52,7 @@ func (a *apiCheck) registry(t *testing.T) {
 	for _, name := range []string{"removeProject", "restoreProject"} {
 		a.send(manager, name, fixture.RegistryCalls(uuid.NewString(), "")[name], 404)
 	}
+	a.send(manager, "getUsage", harness.Get("/registry/projects/"+id+"/usage?key=key_0123456789abcdef"), 404)
 	a.send(manager, "createProject", calls["createProject"], 409)
 	a.send(manager, "restoreProject", calls["restoreProject"], 200)
 }
@@ -72,7 +73,7 @@ func (a *apiCheck) registryErrors(t *testing.T) {
 		a.send(g.ClientWith(t, ""), name, r, 401)
 		a.send(g.Client(t, uuid.New()), name, r, 403)
 		a.send(manager, name, harness.Request{Method: http.MethodOptions, Path: r.Path}, 405)
-		isForAnyProject := name == "getQuota" || name == "findRequests"
+		isForAnyProject := name == "getQuota" || name == "getUsage" || name == "findRequests"
 		if strings.HasPrefix(r.Path, "/registry/projects/") && !isForAnyProject { // these calls target the manager's own project
 			a.send(manager, name, r, 409)
 		}

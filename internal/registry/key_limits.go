@@ -15,15 +15,7 @@ import (
 func (k Key) UsageID() uuid.UUID { return uuid.NewSHA1(k.Project, []byte(k.ID)) }
 
 // LimitsByName returns the limits that the key has.
-func (k Key) LimitsByName() map[string]int64 {
-	limits := map[string]int64{}
-	for i, field := range limitdef.KeyFields {
-		if k.Limits[i] > 0 {
-			limits[field] = k.Limits[i]
-		}
-	}
-	return limits
-}
+func (k Key) LimitsByName() map[string]int64 { return k.Limits.ByName() }
 
 // setLimit sets one of the limitdef.KeyFields. Both null and "unlimited" remove the limit.
 func (k *Key) setLimit(field string, value json.RawMessage) (err error) {

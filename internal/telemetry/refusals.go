@@ -133,11 +133,11 @@ func projectLabel(project uuid.UUID, name string, taken func(label string) bool)
 	return project.String()
 }
 
-// NewCallerRefusals returns a counter of requests that exceeded a per-caller limit. They are kept out of the Refusals
-// metric so that they don't alert the operator: the project itself still has quota.
+// NewCallerRefusals returns a counter of requests that exceeded a per-caller or per-key limit. They are kept out of the
+// Refusals metric so that they don't alert the operator: the project itself still has quota.
 func NewCallerRefusals(count func() int64) prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "gateway_caller_refusals_total",
-		Help: "Requests refused by a per-caller limit, excluding ip_requests_per_minute.",
+		Help: "Requests refused by a per-caller limit or an API key's own limit, excluding ip_requests_per_minute.",
 	}, func() float64 { return float64(count()) })
 }

@@ -16,10 +16,11 @@ Work under a lock, with LOCKS_URL and LOCKS_KEY:
   jobs forget                  stop watching a retired job
 
 Manage customers in a registry, with LOCKS_URL and a manager's LOCKS_KEY:
-  project add|set|remove       register, update or remove a customer
-  project suspend|resume       block or unblock a customer's requests
+  project add|remove|restore   register or remove a customer; bring one back
+  project set|suspend|resume   update a customer; block or unblock its requests
   project show|list|changes    show or list customers; see who changed what
-  key issue|revoke|import      issue or revoke API keys; migrate existing ones
+  key issue|update|revoke      issue, cap or revoke a customer's API key
+  key usage|import             show a key's daily usage; migrate existing keys
 
 Monitor through any gateway's admin listener:
   status                       what needs attention; fails if it's urgent

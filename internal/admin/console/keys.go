@@ -48,6 +48,23 @@ func (c *Console) usedKeys(list keys.List, issued []IssuedKey) KeyTable {
 	return c.keyTable(list, maxKeys)
 }
 
+// addBudgets sets each key's Budget, and returns the reasons why usage may be missing.
+func (c *Console) addBudgets(ctx context.Context, issued []IssuedKey) (caveats []string) {
+	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
+	defer cancel()
+
+	rows := make([]keys.Row, len(issued))
+	for i, key := range issued {
+		rows[i].ProjectID = key.Project
+		rows[i].KeyID = key.ID
+	}
+	caveats = keys.AddBudgets(ctx, c.KeyUsage, c.Policy(), rows)
+	for i, row := range rows {
+		issued[i].Budget = row.Budget.Text()
+	}
+	return caveats
+}
+
 func (k *IssuedKey) addUse(row keys.Row) {
 	k.LastUsed = row.LastUsed
 	wasRefused := row.StillTried || (row.LastUsed != nil && !k.Revoked && !k.IsLive(*row.LastUsed))

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/registry"
 )
 
@@ -27,6 +28,7 @@ var errRegistryDown = errors.New("the gateway's last attempt to read it failed; 
 type Registration struct {
 	Keys     []IssuedKey // valid keys first
 	MoreKeys int         // number of keys that aren't shown
+	Caveats  []string    // why the keys' usage may be missing
 	Changes  ChangeList
 	Problem  error // why the changes can't be read
 }
@@ -34,6 +36,7 @@ type Registration struct {
 // IssuedKey is a key that the registry has issued or adopted, with its state.
 type IssuedKey struct {
 	registry.Key
+	Budget   string // its own limits and what it has used of them; empty if it has none
 	Adopted  bool
 	Status   string     // "ok", "expired" or "revoked", plus ", still tried" if clients keep sending an invalid key
 	LastUsed *time.Time // nil if the key has no recorded use
@@ -57,9 +60,10 @@ func (c *Console) readRegistration(ctx context.Context, project uuid.UUID) (r Re
 		return r
 	}
 
-	keys := issuedKeys(c.Registry.Keys(project))
-	r.Keys = keys[:min(len(keys), maxKeys)]
-	r.MoreKeys = len(keys) - len(r.Keys)
+	issued := issuedKeys(c.Registry.Keys(project))
+	r.Keys = issued[:min(len(issued), maxKeys)]
+	r.MoreKeys = len(issued) - len(r.Keys)
+	r.Caveats = c.addBudgets(ctx, r.Keys)
 
 	if !c.Registry.Status().Up { // don't make the page wait for a read that is likely to fail
 		r.Problem = errRegistryDown
@@ -152,16 +156,18 @@ func (p *pastState) applyKey(key registry.Key) string {
 
 	before, isKnown := p.keys[key.ID]
 	p.keys[key.ID] = key
-	switch {
-	case isKnown:
+	if isKnown {
 		return describeKeyChange(before, key)
-	case key.IsAdopted():
-		return "Adopted " + key.ID
 	}
-	return "Issued " + key.ID
+
+	withLimits := strings.TrimSuffix(key.ID+" with "+keys.Budget{Limits: key.LimitsByName()}.Text(), " with ")
+	if key.IsAdopted() {
+		return "Adopted " + withLimits
+	}
+	return "Issued " + withLimits
 }
 
-// describeKeyChange describes a change to a key's expiry or, for an adopted key, to its label, role or permissions.
+// describeKeyChange describes a change to a key's expiry, label, role, permissions or limits.
 func describeKeyChange(before, after registry.Key) string {
 	var parts []string
 	if !after.ExpiresAt.Equal(before.ExpiresAt) {
@@ -169,9 +175,13 @@ func describeKeyChange(before, after registry.Key) string {
 	}
 
 	shown := func(key registry.Key) map[string]any {
-		return map[string]any{
+		fields := map[string]any{
 			"label": cmp.Or(key.Label, "none"), "role": string(key.Role), "permissions": cmp.Or(strings.Join(key.Permissions, " "), "none"),
 		}
+		for field, limit := range key.LimitsByName() {
+			fields[field] = limit
+		}
+		return fields
 	}
 	if others := differences(shown(before), shown(after)); others != "" {
 		parts = append(parts, others)

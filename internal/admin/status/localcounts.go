@@ -49,6 +49,7 @@ func countsLocally(p *policy.Policy) bool {
 		hasFixedWindow := slices.ContainsFunc(project.AppendWindows(nil, nil), func(w policy.Window) bool {
 			return !limitdef.Of(w.Field()).IsLevel()
 		})
-		return project.WhenUnavailable == policy.Allow && (isLimited || hasFixedWindow || limitsRoutes[project.Plan])
+		limitsKeys := project.HasKeyWith(limitdef.RequestsPerMinute)
+		return project.WhenUnavailable == policy.Allow && (isLimited || hasFixedWindow || limitsKeys || limitsRoutes[project.Plan])
 	})
 }

@@ -3,6 +3,8 @@ package status
 import (
 	"testing"
 
+	"github.com/google/uuid"
+
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/internal/records/fleet"
@@ -46,5 +48,22 @@ func TestNotices_SayIfOutageSplitsRateLimits(t *testing.T) {
 			c.gateway.Name = "a"
 			scenario{policy: p, gateways: []fleet.Gateway{c.gateway}, storeErr: errRefused}.want(t, c.want)
 		})
+	}
+}
+
+// oneKey is a registry with one project that has one key.
+type oneKey struct{ limits policy.KeyLimits }
+
+func (oneKey) IDs() []uuid.UUID { return []uuid.UUID{uuid.Max} }
+func (oneKey) Sets(string) bool { return false }
+
+func (r oneKey) Registration(uuid.UUID) *policy.Registration {
+	return &policy.Registration{Keys: []policy.Key{{ID: "key_1", Limits: r.limits}}}
+}
+
+func TestNotices_SayIfOutageSplitsAKeysRateLimit(t *testing.T) {
+	for want, limits := range map[string]policy.KeyLimits{"counts rate limits separately": {60}, "!separately": {0, 5, 5, 5, 5}} {
+		p := (*policy.Policy)(nil).WithRegistry(oneKey{limits})
+		scenario{policy: p, gateways: []fleet.Gateway{{Name: "a"}}, storeErr: errRefused}.want(t, "critical store_unavailable|"+want)
 	}
 }

@@ -36,6 +36,8 @@ type Row struct {
 	Denied bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so the key gets 403
 
 	Unconfirmed bool `json:"revocation_unconfirmed,omitempty"` // revoked on this gateway, but may still work on another
+
+	Budget // set only by AddBudgets
 }
 
 // Project holds a project's id and its name from the policy, which may be empty.

@@ -52,18 +52,23 @@ func checkRateLimitStore(ctx context.Context, settings configs.Settings) (state 
 	return state, warnings, errors.Join(err, s.Close())
 }
 
-// noteInexactQuotas prints a note if the policy has credit quotas but there is no Redis through which gateways could share
-// their totals. This is a note rather than a warning, because quotas are still exact if only one gateway runs. Nothing
+// noteInexactQuotas prints a note if projects or keys have credit quotas but there is no Redis through which gateways could
+// share their totals. This is a note rather than a warning, because quotas are still exact if only one gateway runs. Nothing
 // is printed for a local store, which only one gateway can use.
 func noteInexactQuotas(out io.Writer, settings configs.Settings) {
 	countsInPostgres := settings.Store.Scheme == configs.SchemePostgres && !settings.RateLimitStore.IsSet()
-	if countsInPostgres && (settings.Policy.Sets(limitdef.CreditsPerDay) || settings.Policy.Sets(limitdef.CreditsPerMonth)) {
-		fmt.Fprintln(out, "with several gateways on PostgreSQL, a project can exceed its daily and monthly credit quotas; to enforce small quotas exactly, set "+
+	if countsInPostgres && hasCreditQuota(settings.Policy) {
+		fmt.Fprintln(out, "with several gateways on PostgreSQL, a project or key can exceed its daily and monthly credit quotas; to enforce small quotas exactly, set "+
 			ratestore.Setting+"; see docs/quotas.md#with-several-gateways")
 	}
 	if countsInPostgres {
 		noteUnsharedLimits(out, settings.Policy)
 	}
+}
+
+func hasCreditQuota(p *policy.Policy) bool {
+	fields := []string{limitdef.CreditsPerDay, limitdef.CreditsPerMonth}
+	return slices.ContainsFunc(fields, p.Sets) || slices.ContainsFunc(p.IDs(), func(id uuid.UUID) bool { return p.Project(id).HasKeyWith(fields...) })
 }
 
 // noteUnsharedLimits lists the policy's limits that each gateway counts separately when there is no Redis.

@@ -1,5 +1,5 @@
-// Package keycmd implements "gateway key". It signs and inspects keys with the gateway's secret, issues, imports and
-// revokes them in the registry, and lists the ones in use.
+// Package keycmd implements "gateway key". It signs and inspects keys with the gateway's secret, issues, imports,
+// updates and revokes them in the registry, and lists the ones in use.
 package keycmd
 
 import (
@@ -19,6 +19,24 @@ var Commands = []cli.Command{
 		Action:    manager.Command(cli.WithFlags((*issueFlags).declare, keyIssue)),
 		Summary:   "issue a key for a registered project and print it once",
 		Example:   "KEY=$(gateway key issue acme --permissions orders --expires 1y --label ci)",
+		Details:   keyNeedsRegistry + keyLimitDetails,
+		Variables: manager.Variables,
+	},
+	{
+		Name: "key update", Args: "PROJECT KEY_ID", Suggest: manager.SuggestProjects,
+		Takes:     cli.Trimmed(0, manager.ProjectArgument, "key id"),
+		Action:    manager.Command(cli.WithFlags((*updateFlags).declare, keyUpdate)),
+		Summary:   "change an issued or adopted key's limits, label or permissions",
+		Example:   "gateway key update acme key_0123456789abcdef --limit credits_per_month=800",
+		Details:   keyNeedsRegistry + keyLimitDetails,
+		Variables: manager.Variables,
+	},
+	{
+		Name: "key usage", Args: "PROJECT KEY_ID", Suggest: manager.SuggestProjects,
+		Takes:     cli.Trimmed(0, manager.ProjectArgument, "key id"),
+		Action:    manager.Command(cli.WithFlags((*usageFlags).declare, keyUsage)),
+		Summary:   "show what an issued or adopted key has used on each day",
+		Example:   "gateway key usage acme key_0123456789abcdef --since 7d",
 		Details:   keyNeedsRegistry,
 		Variables: manager.Variables,
 	},
@@ -67,6 +85,12 @@ var Commands = []cli.Command{
 
 const keyNeedsRegistry = `
 Requires a registry. To manage keys without one, see docs/keys.md.
+`
+
+const keyLimitDetails = `
+A key can have the limits requests_per_minute, requests_per_day,
+requests_per_month, credits_per_day and credits_per_month. A request must also
+fit the project's limits. See docs/key-limits.md.
 `
 
 const keyImportDetails = `
@@ -122,6 +146,9 @@ Fields in --json output:
       table shows "project blocked".
   old_secret
       Whether the key was signed with an old secret when it was last used.
+  limits, used
+      An issued or adopted key's own limits, and what it has used today and in
+      the billing month. Absent if the key has no limits or is revoked.
   used_by
       For a revoked id that the project hasn't used: up to five other projects
       that do use it. You may have revoked it under the wrong project.

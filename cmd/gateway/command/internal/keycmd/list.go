@@ -68,6 +68,7 @@ func printKeys(out io.Writer, rows []keys.Row) error {
 		{Heading: "FIRST USED", Priority: table.Detail},
 		{Heading: "LAST USED"},
 		{Heading: "STATE"},
+		{Heading: "LIMITS", Priority: table.UnlessEmpty},
 	})
 
 	for _, r := range rows {
@@ -78,7 +79,7 @@ func printKeys(out io.Writer, rows []keys.Row) error {
 
 		cells := []string{
 			r.Label(), r.KeyID, string(r.Role), strings.Join(r.Permissions, ","),
-			expires, keyTime(r.FirstUsed), keyTime(r.LastUsed), r.State(time.Now()),
+			expires, keyTime(r.FirstUsed), keyTime(r.LastUsed), r.State(time.Now()), r.Budget.Text(),
 		}
 		t.Add(cells...)
 	}

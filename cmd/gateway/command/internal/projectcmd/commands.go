@@ -110,7 +110,8 @@ fails if the name is already taken. With --id, it's idempotent.
 `
 
 const projectRestoreDetails = `
-The project gets only the fields that you give, so a suspension ends. To see its
-former fields, run gateway project changes UUID. Its signed keys work again,
-unless they were revoked by id. Its issued and adopted keys stay revoked.
+The project gets only the fields that you give, so a suspension ends. To see
+its former fields, run gateway project changes UUID. Its signed keys work
+again, unless they were revoked by id. Its issued and adopted keys stay
+revoked.
 `
