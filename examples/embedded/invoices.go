@@ -14,7 +14,7 @@ import (
 
 var (
 	ownProject   = uuid.MustParse("0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22") // listed in policy.yaml
-	monthlyCents = map[string]int64{"pro": 2900}
+	monthlyCents = map[string]int64{"free": 0, "pro": 2900}
 )
 
 // scheduleInvoices runs the job on the hour, in one copy of the app, so a bill that isn't final yet is tried again.
@@ -44,18 +44,44 @@ func (s saas) invoiceLastMonth(ctx context.Context, _ *locks.Lease) error {
 	if err != nil {
 		return err
 	}
-	return s.db.create(file, invoicesFor(bill))
+	text, err := invoicesFor(bill)
+	if err != nil {
+		return err
+	}
+	return s.db.create(file, text)
 }
 
-func invoicesFor(bill customers.Bill) (text []byte) {
+func invoicesFor(bill customers.Bill) (text []byte, err error) {
 	for _, line := range bill.Lines {
 		if line.Project == ownProject {
 			continue
 		}
-		text = fmt.Appendf(text, "%s owes %d cents for the plan %q and used %d credits\n", line.Project, monthlyCents[line.Plan], line.Plan, line.Credits)
+		plan, err := dearestPlan(line)
+		if err != nil {
+			return nil, err
+		}
+		text = fmt.Appendf(text, "%s owes %d cents for the plan %q and used %d credits\n", line.Project, monthlyCents[plan], plan, line.Credits)
 	}
 	for _, gap := range bill.Gaps {
 		text = fmt.Appendf(text, "usage may be missing from %s until %s: %s\n", gap.From, gap.Until, gap.Cause)
 	}
-	return text
+	return text, nil
+}
+
+// dearestPlan looks at all of the month's plans. With only the last, canceling on the 31st would make the month free.
+func dearestPlan(line customers.BillLine) (dearest string, err error) {
+	if len(line.Plans) == 0 && line.Credits > 0 {
+		return "", fmt.Errorf("project %s has usage but had no plan", line.Project)
+	}
+
+	for _, start := range line.Plans {
+		cents, isKnown := monthlyCents[start.Plan]
+		if !isKnown {
+			return "", fmt.Errorf("project %s had the plan %q, which has no price; add it to monthlyCents", line.Project, start.Plan)
+		}
+		if dearest == "" || cents > monthlyCents[dearest] {
+			dearest = start.Plan
+		}
+	}
+	return dearest, nil
 }

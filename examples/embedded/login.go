@@ -19,14 +19,17 @@ import (
 
 // accountFile returns the name of the file that holds a user's project and password hash.
 func accountFile(c *fiber.Ctx) string {
-	return fmt.Sprintf("account-%x", sha256.Sum256([]byte(c.FormValue("email"))))
+	return fmt.Sprintf("account-%x", sha256.Sum256([]byte(email(c))))
 }
+
+// email ignores case and surrounding spaces. Otherwise each spelling of an address would get its own free quota.
+func email(c *fiber.Ctx) string { return strings.ToLower(strings.TrimSpace(c.FormValue("email"))) }
 
 // signUp saves the project's UUID before the registry sees it, so that a retry uses the same one. A real app also
 // verifies the email address, because each sign-up gets a free quota.
 func (s saas) signUp(c *fiber.Ctx) error {
 	hash, err := bcrypt.GenerateFromPassword([]byte(c.FormValue("password")), bcrypt.DefaultCost)
-	if err != nil || c.FormValue("email") == "" || len(c.FormValue("password")) < 8 {
+	if err != nil || email(c) == "" || len(c.FormValue("password")) < 8 {
 		return fiber.NewError(fiber.StatusBadRequest, "Send an email address and a password of 8 to 72 bytes.")
 	}
 	if err := s.db.create(accountFile(c), fmt.Appendf(nil, "%s %s", uuid.New(), hash)); err != nil && !errors.Is(err, fs.ErrExist) {
@@ -46,14 +49,10 @@ func (s saas) logIn(c *fiber.Ctx) error {
 		return fiber.NewError(fiber.StatusUnauthorized, "The email address or the password is wrong.")
 	}
 
+	// A conflict means that the customer has since been changed or removed, which a login must not undo.
 	project := uuid.MustParse(id)
-	if !s.db.has("registered-" + id) { // a later Add would restore a customer that you removed
-		if _, err := s.g.Customers().Add(c.UserContext(), project, customers.Plan("free")); err != nil {
-			return err
-		}
-		if err := s.db.create("registered-"+id, nil); err != nil && !errors.Is(err, fs.ErrExist) {
-			return err
-		}
+	if _, err := s.g.Customers().Add(c.UserContext(), project, customers.Plan("free")); err != nil && !errors.Is(err, customers.ErrConflict) {
+		return err
 	}
 
 	token, err := s.g.Sign(auth.Grant{Kind: auth.AuthUser, Project: project, UserID: "owner", ExpiresAt: time.Now().Add(15 * time.Minute)})

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/customers"
 	"github.com/project-locks/gateway/gatewaytest"
 )
 
@@ -73,6 +74,18 @@ func (s site) useUp(line, credential string, refusal int) (served int) {
 	return 0
 }
 
+// await repeats a request until the body contains text. Usage and the audit history are written in the background.
+func (s site) await(text, line, credential string) {
+	s.t.Helper()
+	for range 25 { // stays below the rate limit
+		if _, body, _ := s.send(line, credential, ""); strings.Contains(body, text) {
+			return
+		}
+		time.Sleep(time.Second)
+	}
+	s.want(http.StatusOK, text, line, credential, "")
+}
+
 func (s site) signUp(email string) (token string) {
 	s.t.Helper()
 	return s.want(http.StatusOK, "token", "POST /auth/signup", "", "password=difference&email="+email).Token
@@ -115,9 +128,53 @@ func TestCustomer_FromSignUpToTheBill(t *testing.T) {
 	bill, err := s.g.Customers().BillSoFar(t.Context())
 	must(t, err)
 	want := fmt.Sprintf(`%s owes 2900 cents for the plan "pro" and used %d credits`, s.onlyProject(), 10*served)
-	if got := string(invoicesFor(bill)); !strings.Contains(got, want) {
-		t.Errorf("got the invoices %s, want %s", got, want)
+	if got, err := invoicesFor(bill); err != nil || !strings.Contains(string(got), want) {
+		t.Errorf("got the invoices %s and the error %v, want %s", got, err, want)
 	}
+}
+
+func TestCustomer_CapsAKeyAndSeesItsDays(t *testing.T) {
+	s := newSite(t)
+	token := s.signUp("ada@example.com")
+	capped := s.want(http.StatusOK, "sk-", "POST /account/keys", token, "credits=20")
+	other := s.want(http.StatusOK, "sk-", "POST /account/keys", token, "")
+	change := "PATCH /account/keys/" + capped.ID
+
+	if served := s.useUp("GET /api/hello", capped.Key, http.StatusPaymentRequired); served != 2 {
+		t.Errorf("a key with 20 credits got %d responses that cost 10 each, want 2", served)
+	}
+	s.want(http.StatusOK, "world", "GET /api/hello", other.Key, "")
+	s.want(http.StatusForbidden, "detail", change, capped.Key, "credits=unlimited")
+	for _, form := range []string{"", "credits=0", "credits=-1", "credits=many"} {
+		s.want(http.StatusUnprocessableEntity, "detail", change, token, form)
+	}
+	s.want(http.StatusOK, `"credits_per_month":30`, change, token, "credits=30")
+	s.want(http.StatusOK, "world", "GET /api/hello", capped.Key, "")
+
+	s.await(`"requests":3,"failed":0,"limited":1,"credits":30}`, "GET /account/usage/days?key="+capped.ID, token)
+	s.await(`"requests":4,"failed":0,"limited":0,"credits":40}`, "GET /account/usage/days", token)
+	s.await(`"credits_used":30`, "GET /account/keys", token)
+	s.want(http.StatusOK, `"limits":null`, change, token, "credits=unlimited")
+}
+
+func TestCustomer_HasOneAccountForAllSpellingsOfTheAddress(t *testing.T) {
+	s := newSite(t)
+	key := s.want(http.StatusOK, "sk-", "POST /account/keys", s.signUp("Ada@example.com"), "")
+	s.want(http.StatusOK, key.ID, "GET /account/keys", s.signUp("ada@EXAMPLE.com+"), "")
+}
+
+func TestCustomer_KeepsThePlanAfterLoggingInAgain(t *testing.T) {
+	s := newSite(t)
+	s.want(http.StatusOK, "pro", "POST /account/upgrade", s.signUp("ada@example.com"), "")
+
+	token := s.want(http.StatusOK, "token", "POST /auth/login", "", "password=difference&email=ada@example.com").Token
+	s.want(http.StatusOK, `"plan":"pro"`, "GET /account/usage", token, "")
+}
+
+func TestApp_SurvivesAPanic(t *testing.T) {
+	s := newSite(t)
+	s.app.Get("/auth/broken", func(*fiber.Ctx) error { panic("a bug") })
+	s.want(http.StatusServiceUnavailable, "detail", "GET /auth/broken", "", "")
 }
 
 func TestCustomer_SeesOnlyTheirOwnKeysAndRequests(t *testing.T) {
@@ -126,13 +183,9 @@ func TestCustomer_SeesOnlyTheirOwnKeysAndRequests(t *testing.T) {
 	key := s.want(http.StatusOK, "sk-", "POST /account/keys", ada, "")
 	_, _, id := s.send("GET /api/hello", key.Key, "")
 
-	for range 50 { // the audit history is written in the background
-		if status, _, _ := s.send("GET /account/requests/"+id, ada, ""); status == http.StatusOK {
-			break
-		}
-		time.Sleep(200 * time.Millisecond)
-	}
-	s.want(http.StatusOK, `"credits":10,"path":"/api/hello","status":200`, "GET /account/requests/"+id, ada, "")
+	s.await(`"credits":10,"path":"/api/hello","status":200`, "GET /account/requests/"+id, ada)
+	s.want(http.StatusNotFound, "", "PATCH /account/keys/"+key.ID, eve, "credits=1")
+	s.want(http.StatusNotFound, "", "GET /account/usage/days?key="+key.ID, eve, "")
 	s.want(http.StatusNotFound, "", "GET /account/requests/"+id, eve, "")
 	s.want(http.StatusNotFound, "", "DELETE /account/keys/"+key.ID, eve, "")
 	s.want(http.StatusUnauthorized, "", "POST /auth/signup", "", "email=ada@example.com&password=takeover")
@@ -145,6 +198,31 @@ func TestCustomer_StaysRemovedAfterSigningUpAgain(t *testing.T) {
 	must(t, err)
 
 	s.want(http.StatusForbidden, "removed", "POST /account/keys", s.signUp("ada@example.com"), "")
+}
+
+func TestInvoices_ChargeTheDearestPlanOfTheMonth(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		plans []string
+		want  string // in the invoice or the error
+	}{
+		{name: "free", plans: []string{"free"}, want: `owes 0 cents for the plan "free"`},
+		{name: "canceled", plans: []string{"pro", "free"}, want: `owes 2900 cents for the plan "pro"`},
+		{name: "unknown plan", plans: []string{"team", "pro"}, want: `"team", which has no price`},
+		{name: "no plan", want: "had no plan"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			line := customers.BillLine{Project: uuid.New(), Credits: 10}
+			for _, plan := range c.plans {
+				line.Plan, line.Plans = plan, append(line.Plans, customers.PlanStart{Plan: plan})
+			}
+
+			text, err := invoicesFor(customers.Bill{Lines: []customers.BillLine{line}})
+			if got := fmt.Sprint(string(text), err); !strings.Contains(got, c.want) {
+				t.Errorf("invoicing the plans %q: got %s, want %s", c.plans, got, c.want)
+			}
+		})
+	}
 }
 
 func TestInvoices_AreWrittenOnce(t *testing.T) {

@@ -3,9 +3,11 @@ package main
 import (
 	"errors"
 	"log"
+	"strconv"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
+	"github.com/gofiber/fiber/v2/middleware/recover"
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway"
@@ -19,15 +21,19 @@ type saas struct {
 
 func (s saas) newApp() *fiber.App {
 	app := fiber.New(fiber.Config{ErrorHandler: renderError, ReadTimeout: time.Minute})
+	app.Use(recover.New()) // otherwise a handler's panic ends the process
 	s.g.Protect(app)
 	app.Post("/auth/signup", s.signUp)
 	app.Post("/auth/login", s.logIn)
 	app.Get("/api/hello", func(c *fiber.Ctx) error { return c.JSON(fiber.Map{"hello": "world"}) }) // the product
 
+	// Only the owner's login may reach these pages, or a capped key could lift its own limit.
 	app.Get("/account/keys", page(s.listKeys))
 	app.Post("/account/keys", page(s.issueKey))
+	app.Patch("/account/keys/:id", page(s.capKey))
 	app.Delete("/account/keys/:id", page(s.revokeKey))
 	app.Get("/account/usage", page(s.showUsage))
+	app.Get("/account/usage/days", page(s.showDays))
 	app.Post("/account/upgrade", page(s.upgrade))
 	app.Get("/account/requests/:id", page(s.findRequests))
 	return app
@@ -50,14 +56,35 @@ func (s saas) listKeys(c *fiber.Ctx, project uuid.UUID) (any, error) {
 	keys, err := s.g.Customers().Keys(c.UserContext(), project)
 	shown := []fiber.Map{}
 	for _, key := range keys {
-		shown = append(shown, fiber.Map{"id": key.ID, "label": key.Label, "last_four": key.LastFour, "works": key.IsLive(time.Now())})
+		row := fiber.Map{"id": key.ID, "label": key.Label, "last_four": key.LastFour, "works": key.IsLive(time.Now()), "limits": key.Limits}
+		if key.Quota != nil { // nil while usage can't be read
+			row["credits_used"] = key.Quota.CreditsPerMonth.Used
+		}
+		shown = append(shown, row)
 	}
 	return shown, err
 }
 
 func (s saas) issueKey(c *fiber.Ctx, project uuid.UUID) (any, error) {
-	key, err := s.g.Customers().IssueKey(c.UserContext(), project, customers.KeyOptions{Label: c.FormValue("label")})
+	options := customers.KeyOptions{Label: c.FormValue("label")}
+	if c.FormValue("credits") != "" {
+		options.Limits = []customers.Field{monthlyCap(c)}
+	}
+	key, err := s.g.Customers().IssueKey(c.UserContext(), project, options)
 	return fiber.Map{"id": key.ID, "key": key.Secret}, err
+}
+
+func (s saas) capKey(c *fiber.Ctx, project uuid.UUID) (any, error) {
+	key, err := s.g.Customers().UpdateKey(c.UserContext(), project, c.Params("id"), monthlyCap(c))
+	return fiber.Map{"id": key.ID, "limits": key.Limits}, err
+}
+
+// monthlyCap returns the key's limit from the form. The registry refuses any text but "unlimited".
+func monthlyCap(c *fiber.Ctx) customers.Field {
+	if credits, err := strconv.ParseInt(c.FormValue("credits"), 10, 64); err == nil {
+		return customers.Limit("credits_per_month", credits)
+	}
+	return customers.Limit("credits_per_month", c.FormValue("credits"))
 }
 
 func (s saas) revokeKey(c *fiber.Ctx, project uuid.UUID) (any, error) {
@@ -68,6 +95,12 @@ func (s saas) revokeKey(c *fiber.Ctx, project uuid.UUID) (any, error) {
 func (s saas) showUsage(c *fiber.Ctx, project uuid.UUID) (any, error) {
 	quota, err := s.g.Customers().Quota(c.UserContext(), project)
 	return fiber.Map{"plan": quota.Plan, "credits": quota.CreditsPerMonth}, err
+}
+
+// showDays returns a row for each day of the billing month so far, for the project or for the key in the query.
+func (s saas) showDays(c *fiber.Ctx, project uuid.UUID) (any, error) {
+	usage, err := s.g.Customers().Usage(c.UserContext(), project, customers.UsageQuery{Key: c.Query("key")})
+	return usage.Rows, err
 }
 
 func (s saas) upgrade(c *fiber.Ctx, project uuid.UUID) (any, error) {
