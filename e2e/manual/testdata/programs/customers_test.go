@@ -6,10 +6,12 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -78,6 +80,17 @@ func adopt(ctx context.Context, client *customers.Client, project uuid.UUID) (st
 	return secret, err
 }
 
+func capKey(ctx context.Context, client *customers.Client, project uuid.UUID, issued *customers.Key) error {
+	// fragment: customers-in-go.md client.UpdateKey
+	*issued = key
+	return err
+}
+
+func drawChart(ctx context.Context, client *customers.Client, project uuid.UUID, keyID string, chart io.Writer) error {
+	// fragment: customers-in-go.md client.Usage
+	return nil
+}
+
 type invoices map[string][]customers.BillLine
 
 func (db invoices) SaveInvoices(month string, lines []customers.BillLine, _ []customers.Gap) error {
@@ -128,6 +141,26 @@ func TestCustomers_BusyPagesDoNotBlockRevocation(t *testing.T) {
 		}
 	}
 	s.wantStatus(http.StatusNoContent, http.MethodDelete, "/account/keys/"+keys[0].ID, token)
+}
+
+func TestCustomers_CappedKeyHasAChartAndCannotLiftItsCap(t *testing.T) {
+	s, project := newSaaS(t), uuid.New()
+	_, err := signUp(t.Context(), s.client, project)
+	must(t, err)
+	var key customers.Key
+	must(t, capKey(t.Context(), s.client, project, &key))
+
+	s.wantStatus(http.StatusOK, http.MethodGet, "/api", key.Secret)
+	s.wantStatus(http.StatusForbidden, http.MethodPatch, "/account/keys/"+key.ID, key.Secret)
+
+	var chart strings.Builder
+	for began := time.Now(); !strings.Contains(chart.String(), " 1 1\n"); time.Sleep(200 * time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			t.Fatalf("after one request: got the chart\n%swant a day with 1 request and 1 credit", &chart)
+		}
+		chart.Reset()
+		must(t, drawChart(t.Context(), s.client, project, key.ID, &chart))
+	}
 }
 
 func TestCustomers_LastMonthIsInvoiced(t *testing.T) {
