@@ -37,28 +37,40 @@ type freeTier struct {
 	users    []*freeUser
 
 	// The business's mutex protects these.
-	arrived map[string]map[string]bool // IDs of the requests that reached the API, by project; a retry keeps its ID
+	arrived map[string]map[string]bool // IDs of the requests that reached the API, by user; a retry keeps its ID
 	held    chan struct{}              // the API blocks requests that have a "hold" parameter until this is closed
 }
 
-// freeUser is a project with one quota.
+// The prefixes of a freeUser's field, which say who has the quota.
+const (
+	ofProjects = ""
+	ofKeys     = "key_"
+)
+
+// freeUser is a project, or one of its issued keys, with one quota.
 type freeUser struct {
 	project     uuid.UUID
-	field       string // like credits_per_day
+	keyID       string // empty if the project has the quota
+	field       string // like credits_per_day or key_credits_per_day
 	quota       int64
 	billingDay  int
 	guardClient *harness.Client   // one of clients, or nil
 	clients     []*harness.Client // one for each gateway that can use the quota
 }
 
-func (u *freeUser) inCredits() bool { return strings.HasPrefix(u.field, "credits") }
+func (u *freeUser) limitName() string { return strings.TrimPrefix(u.field, ofKeys) }
 
-func (u *freeUser) String() string { return fmt.Sprint("a project with ", u.field, ": ", u.quota) }
+func (u *freeUser) inCredits() bool { return strings.HasPrefix(u.limitName(), "credits") }
+
+// id identifies the user's requests at the API.
+func (u *freeUser) id() string { return u.project.String() + u.keyID }
+
+func (u *freeUser) String() string { return fmt.Sprint("a customer with ", u.field, ": ", u.quota) }
 
 func openFreeTier(t *testing.T, source rand.Source, gateways int, s harness.Settings) *freeTier {
 	testkit.AvoidMidnight(6 * time.Minute)
 
-	b := &business{t: t, random: rand.New(source), tally: map[uuid.UUID]int64{}}
+	b := newBusiness(t, source)
 	b.routes = []pricedRoute{
 		freeRoute: {}, cheapRoute: {cost: 1}, costlyRoute: {cost: 2 + b.random.Int64N(4)}, meteredRoute: {cost: 5, hasHeader: true},
 	}
@@ -70,6 +82,7 @@ func openFreeTier(t *testing.T, source rand.Source, gateways int, s harness.Sett
 	s["GATEWAY_UPSTREAM"] = api.URL
 	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
 		"unlisted_projects: allow\ndefault: {used_up_status: 402}\nroutes:\n%s  /dead: {auth: required, cost: 1, upstream: 'http://%s'}\n", b.routesText(), redistest.FreeAddr(t)))
+	addRegistry(t, s)
 	for range gateways {
 		b.gateways = append(b.gateways, harness.Start(t, s))
 	}
@@ -95,15 +108,12 @@ func (f *freeTier) signUp(fields ...string) (added []*freeUser) {
 	for _, field := range fields {
 		u := &freeUser{project: uuid.New(), field: field, quota: 40 + f.random.Int64N(60), billingDay: 1 + f.random.IntN(31)}
 		key := f.gateways[0].Mint(f.t, auth.Grant{Kind: auth.ServiceRole, Project: u.project})
-		for _, g := range f.gatewaysAndGuard() {
-			switch {
-			case g != f.guard:
-				u.clients = append(u.clients, g.ClientWith(f.t, key))
-			case !u.inCredits():
-				u.guardClient = g.ClientWith(f.t, key)
-				u.clients = append(u.clients, u.guardClient)
-			}
+		if strings.HasPrefix(field, ofKeys) {
+			issued := f.issueFor(u)
+			key, u.keyID = issued.Secret, issued.ID
+			f.publishKey(u)
 		}
+		f.connect(u, key)
 		added = append(added, u)
 	}
 
@@ -112,14 +122,40 @@ func (f *freeTier) signUp(fields ...string) (added []*freeUser) {
 	return added
 }
 
-// publishPolicy writes the users' current limits and waits until all gateways have loaded them. Every second user also gets
-// a rate limit, high enough that gateways count its requests in blocks.
+// connect gives u a client for each gateway that can use its quota.
+func (f *freeTier) connect(u *freeUser, key string) {
+	for _, g := range f.gatewaysAndGuard() {
+		switch {
+		case g != f.guard:
+			u.clients = append(u.clients, g.ClientWith(f.t, key))
+		case !u.inCredits():
+			u.guardClient = g.ClientWith(f.t, key)
+			u.clients = append(u.clients, u.guardClient)
+		}
+	}
+}
+
+// publish applies the changes to the users' quotas and billing days.
+func (f *freeTier) publish(users ...*freeUser) {
+	for _, u := range users {
+		if u.keyID != "" {
+			f.publishKey(u)
+		}
+	}
+	f.publishPolicy()
+}
+
+// publishPolicy writes the projects' current limits and waits until all gateways have loaded them. Every second project also
+// gets a rate limit, high enough that gateways count its requests in blocks.
 func (f *freeTier) publishPolicy() {
 	file := f.settings["GATEWAY_POLICY_FILE"]
 	policy, _, _ := strings.Cut(harness.ReadFile(f.t, file), "projects:\n")
 	version := "v" + uuid.NewString()[:8]
 	policy += fmt.Sprintf("projects:\n  %s: {name: %s}\n", uuid.New(), version)
 	for i, u := range f.users {
+		if u.keyID != "" {
+			continue
+		}
 		rateLimit := []string{"", ", requests_per_minute: 1000000"}[i%2]
 		policy += fmt.Sprintf("  %s: {%s: %d, billing_day: %d%s}\n", u.project, u.field, u.quota, u.billingDay, rateLimit)
 	}
@@ -132,13 +168,13 @@ func (f *freeTier) publishPolicy() {
 
 // ServeHTTP records a request and passes it to the business's handler.
 func (f *freeTier) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	project, id, _ := strings.Cut(r.Header.Get("X-Order"), " ")
+	user, id, _ := strings.Cut(r.Header.Get("X-Order"), " ")
 	var held chan struct{}
 	f.update(func() {
-		if f.arrived[project] == nil {
-			f.arrived[project] = map[string]bool{}
+		if f.arrived[user] == nil {
+			f.arrived[user] = map[string]bool{}
 		}
-		f.arrived[project][id] = true
+		f.arrived[user][id] = true
 		held = f.held
 	})
 
@@ -153,7 +189,7 @@ func (f *freeTier) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // order returns a request for a route.
 func (u *freeUser) order(route any, query string) harness.Request {
-	return harness.Get(fmt.Sprintf("/%v?%s", route, query)).With("X-Order", u.project.String()+" "+uuid.NewString())
+	return harness.Get(fmt.Sprintf("/%v?%s", route, query)).With("X-Order", u.id()+" "+uuid.NewString())
 }
 
 // pickClient returns a random client and the request to send through it. The app always calls the API's free route, so
@@ -181,7 +217,7 @@ func (u *freeUser) randomOrder(random *rand.Rand) harness.Request {
 }
 
 func (f *freeTier) requestsOf(u *freeUser) (n int64) {
-	f.update(func() { n = int64(len(f.arrived[u.project.String()])) })
+	f.update(func() { n = int64(len(f.arrived[u.id()])) })
 	return n
 }
 
@@ -190,7 +226,12 @@ func (f *freeTier) served(u *freeUser) (n int64) {
 	if !u.inCredits() {
 		return f.requestsOf(u)
 	}
-	f.update(func() { n = f.tally[u.project] })
+	f.update(func() {
+		n = f.tally[u.project]
+		if u.keyID != "" {
+			n = f.keyTally[u.keyID]
+		}
+	})
 	return n
 }
 
@@ -248,7 +289,7 @@ func (f *freeTier) wantExact(scenario string, users ...*freeUser) {
 	}
 }
 
-// wantBounded injects a fault while clients use up new quotas. Each gateway may then admit a whole quota, but no project may
+// wantBounded injects a fault while clients use up new quotas. Each gateway may then admit a whole quota, but no user may
 // get less than its quota.
 func (f *freeTier) wantBounded(scenario string, fault func()) {
 	users := f.signUp(quotaFields...)
