@@ -25,10 +25,11 @@ func MismatchOf(gateways []Gateway) (found Mismatch) {
 	return found
 }
 
-// RevocationsDiffer reports whether the gateways may differ in the keys that they refuse, or in their suspensions.
-func (f *Fleet) RevocationsDiffer(ctx context.Context) (bool, error) {
+// RevocationsDiffer reports whether the gateways may differ in the keys that they refuse, and in their suspensions.
+func (f *Fleet) RevocationsDiffer(ctx context.Context) (inKeys, inSuspensions bool, err error) {
 	others, err := f.others(ctx)
-	return MismatchOf(append(others, f.config.Describe())) != Mismatch{}, err
+	found := MismatchOf(append(others, f.config.Describe()))
+	return found.Keys, found.Suspensions, err
 }
 
 // recordDifference records when this gateway first saw that another gateway's revocations differ from its own. It
