@@ -125,6 +125,8 @@ func (c *Console) readChanges(ctx context.Context, project uuid.UUID) (list Chan
 type pastState struct {
 	entry map[string]any          // JSON fields of the project's entry; nil while it isn't registered
 	keys  map[string]registry.Key // unrevoked keys, by id
+
+	wasRemoved bool
 }
 
 // apply applies the next change and returns its description.
@@ -134,13 +136,18 @@ func (p *pastState) apply(change registry.Change) string {
 	}
 	if change.Entry.Removed {
 		p.entry = nil
+		p.wasRemoved = true
 		return "Removed"
 	}
 
 	before := p.entry
 	p.entry = registry.Project{Entry: *change.Entry}.Members()
 	if before == nil {
-		return strings.TrimSuffix("Added with "+differences(registry.Project{}.Members(), p.entry), " with ")
+		verb := "Added"
+		if p.wasRemoved {
+			verb = "Restored"
+		}
+		return strings.TrimSuffix(verb+" with "+differences(registry.Project{}.Members(), p.entry), " with ")
 	}
 	return "Set " + differences(before, p.entry)
 }
