@@ -182,3 +182,21 @@ func TestKeys_SpareDaysGoFirstWhenSpaceIsShort(t *testing.T) {
 		}
 	})
 }
+
+func TestKeys_ACopyUnderARunningGatewayCountsNothingTwice(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		m := s.gatewayWithKeys()
+		admit(m.Keys(), agentKey, Caller{}, 3)
+		sleep(writeInterval)
+
+		// The gateway could replay its last write, but the backup has already brought it back.
+		backup := newServer(t)
+		s.copyTo(backup)
+		s.set(func() { s.storage = InMemory() })
+		backup.copyTo(s)
+
+		admit(m.Keys(), agentKey, Caller{}, 1)
+		sleep(time.Minute)
+		wantKeyBalance(t, "after the restore", m, 0, 4, 4)
+	})
+}
