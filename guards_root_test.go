@@ -27,6 +27,17 @@ func mountGuarded(app *fiber.App, prefix string, middleware ...any) {
 	app.Mount(prefix, sub)
 }
 
+// callInner passes all requests to an app with the given middleware, as a dispatcher for virtual hosts does.
+func callInner(outer fiber.Router, middleware ...any) {
+	inner := fiber.New()
+	inner.Use(middleware...).Use(sendOK)
+	serve := inner.Handler()
+	outer.Use(func(c *fiber.Ctx) error {
+		serve(c.Context())
+		return nil
+	})
+}
+
 // rootCases put a guard in front of /members/report.txt. wantFix is empty for the healthy ones.
 var rootCases = []setupCase{
 	{name: "guard alone", wantFix: fixForRoot, build: func(s *site, app *fiber.App) { app.Use("/members", s.Guard()) }},
@@ -40,7 +51,9 @@ var rootCases = []setupCase{
 	{name: "Handler on the home page", wantFix: fixForRoot, build: func(s *site, app *fiber.App) { app.Get("/", s.Handler()).Use(s.Guard()) }},
 	{name: "Handler inside skip", wantFix: fixForRoot, build: func(s *site, app *fiber.App) { app.Use(skip.New(s.Handler(), never), s.Guard()) }},
 	{name: "Handler in the mounted app", wantFix: fixForRoot, build: func(s *site, app *fiber.App) { mountGuarded(app, "/members", s.Handler(), s.Guard()) }},
-	{name: "another gateway's Handler", wantFix: fixForRoot, build: func(s *site, app *fiber.App) { app.Use(newSite(s.t, "{}").Handler(), s.Guard()) }},
+	{name: "another gateway's Handler", wantFix: "of its own gateway", build: func(s *site, app *fiber.App) {
+		app.Use(newSite(s.t, "{}").Handler(), s.Guard())
+	}},
 
 	{name: "Handler in the same call", build: func(s *site, app *fiber.App) { app.Use(s.Handler(), s.Guard()) }},
 	{name: "Handler on a wildcard", build: func(s *site, app *fiber.App) { app.Use("*", s.Handler()).Use("/members", s.Guard()) }},
@@ -69,6 +82,8 @@ func TestGuard_RefusesWithoutProtectOrARootHandlerBeforeIt(t *testing.T) {
 	t.Parallel()
 	runSetupCases(t, "{}", append([]setupCase{
 		{name: "wrapped guard", wantFix: fixForRoot, build: func(s *site, app *fiber.App) { app.Use(skip.New(s.Guard(), never)) }},
+		{name: "virtual host", wantFix: "without Mount", build: func(s *site, app *fiber.App) { callInner(app.Use(s.Handler()), s.Guard()) }},
+		{name: "virtual host with Handler", build: func(s *site, app *fiber.App) { callInner(app.Use(s.Handler()), s.Handler(), s.Guard()) }},
 	}, rootCases...))
 }
 

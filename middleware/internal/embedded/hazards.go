@@ -41,8 +41,9 @@ func (h *hazard) asError() error { return errors.New("gateway: " + h.text) }
 const unsafeCookiesText = "Fiber's encryptcookie middleware sends JSON cookies in plain text and panics on a repeated cookie " +
 	"with the fasthttp version that the gateway requires; remove it, and call its EncryptCookie and DecryptCookie in your handlers"
 
-const missingRootText = "a guard has neither Protect nor a root Handler before it, so a path like /x/../admin could get around it; " +
-	"in the outermost app, call g.Protect(app) or app.Use(g.Handler()) before you add guards and routes (either also serves /locks)"
+const missingRootText = "a guard has neither Protect nor a root Handler of its own gateway before it, " +
+	"so a path like /x/../admin could get around it; in the outermost app, and in any app that it calls without Mount, " +
+	"call g.Protect(app) or app.Use(g.Handler()) before you add guards and routes (either also serves /locks)"
 
 // responseStore is Fiber's cache or idempotency middleware. It replays responses without calling later handlers.
 type responseStore struct {
