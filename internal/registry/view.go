@@ -113,3 +113,20 @@ func (v policyView) Sets(field string) bool {
 	defer v.r.mu.RUnlock()
 	return v.r.state.fields[field] > 0
 }
+
+// RemovedIDs returns the sorted ids of the removed projects. It visits every project. r may be nil.
+func (r *Registry) RemovedIDs() (ids []uuid.UUID) {
+	if r == nil {
+		return nil
+	}
+
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	for id, p := range r.state.projects {
+		if p.isRemoved() {
+			ids = append(ids, id)
+		}
+	}
+	slices.SortFunc(ids, compareIDs)
+	return ids
+}

@@ -19,9 +19,9 @@ import (
 type Run struct {
 	jobs.Run
 	Failed          bool
-	EndIsLowerBound bool       // true if the run's last renewals may be missing from the history
-	FreedAt         *time.Time // when an operator freed its lock, according to the history; may be nil
-	Link            string     // path of the page with details
+	WasFreed        bool   // true if the history shows that an operator freed its lock
+	EndIsLowerBound bool   // true if the run's last renewals may be missing from the history
+	Link            string // path of the page with details
 
 	owner string // fingerprint of the lock token; set only for a reported run
 }
@@ -46,13 +46,8 @@ func (c *Console) abandonedRun(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	until := runs[i].EndedAt
-	if freed := runs[i].FreedAt; freed != nil && freed.After(until) { // the request is audited just after the store has freed the lock
-		until = *freed
-	}
-
 	data := &lockData{Project: job.Project, Key: job.Name, History: c.history(), FailedRun: &runs[i]}
-	data.readUntil(ctx, until)
+	data.readUntil(ctx, runs[i].EndedAt)
 	c.render(w, r, http.StatusOK, "lock", data)
 }
 
@@ -173,21 +168,15 @@ func abandonedRuns(job jobs.Row, leases []*ownership.Period, reported []Run) (ru
 		wasAbandoned := slices.Contains([]ownership.Ending{ownership.Expired, ownership.TakenOver, ownership.Freed}, lease.Ending)
 		if wasAbandoned && lease.Acquire != nil && !wasReportedLate(lease, reported) {
 			run := jobs.Run{Worker: lease.Holder, StartedAt: lease.Start, EndedAt: lease.End, Reason: jobs.ReasonNoResult}
-			runs = append(runs, Run{Run: run, Failed: true, EndIsLowerBound: lease.EndIsLowerBound})
+			runs = append(runs, Run{Run: run, Failed: true, WasFreed: lease.Ending == ownership.Freed, EndIsLowerBound: lease.EndIsLowerBound})
 		}
 	}
 
 	if last := job.LastFailure; last != nil && last.Reason == jobs.ReasonNoResult {
-		runs = slices.DeleteFunc(runs, func(run Run) bool { return run.StartedAt.Equal(last.StartedAt) })
-		runs = append(runs, Run{Run: *last, Failed: true})
-	}
-
-	for i, run := range runs {
-		isFreedLease := func(lease *ownership.Period) bool {
-			return lease.Ending == ownership.Freed && lease.Start.Equal(run.StartedAt)
-		}
-		if at := slices.IndexFunc(leases, isFreedLease); at >= 0 {
-			runs[i].FreedAt = &leases[at].End
+		// Keep the history's version of a freed run. In the row, it ends just before the event that explains it.
+		isLast := func(run Run) bool { return run.StartedAt.Equal(last.StartedAt) }
+		if i := slices.IndexFunc(runs, isLast); i < 0 || !runs[i].WasFreed {
+			runs = append(slices.DeleteFunc(runs, isLast), Run{Run: *last, Failed: true})
 		}
 	}
 	return runs

@@ -6,6 +6,7 @@
 package revocations
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"slices"
@@ -41,7 +42,7 @@ type Set struct {
 	stored  keySet   // keys in the store at the last read; nil until the store has responded
 	unsaved []string // names of the keys that the store lacks and has space for
 	leftOut int      // number of keys that the store has no space for
-	digest  string   // cached result of Digest; empty after a change
+	digest  string   // see Digest
 }
 
 // New returns the revocations of a gateway that starts with the given policy. It keeps applied up to date.
@@ -82,7 +83,7 @@ func (s *Set) Load(names []string) {
 // update applies the known keys, and finds those that the store lacks.
 func (s *Set) update() {
 	s.applied.Set(maps.Keys(s.known))
-	s.digest = ""
+	s.digest = digestOf(s.known, s.listed) // known lacks some listed keys once it's full
 	if s.stored == nil {
 		return
 	}
@@ -123,6 +124,25 @@ func (s *Set) Err(writeErr error) error {
 		return fmt.Errorf("the record is full at %d keys, so it lacks %d", MaxStored, s.leftOut)
 	}
 	return nil
+}
+
+// Digest returns a short hash of all the keys that the gateway refuses, whether or not its own file lists them.
+func (s *Set) Digest() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.digest
+}
+
+// digestOf hashes the union of the sets. Gateways of different releases compare the result, so it must not change.
+func digestOf(sets ...keySet) string {
+	var names []string
+	for _, keys := range sets {
+		for key := range keys {
+			names = append(names, nameOf(key))
+		}
+	}
+	slices.Sort(names)
+	return fmt.Sprintf("%.6x", sha256.Sum256([]byte(strings.Join(slices.Compact(names), "\n"))))
 }
 
 func nameOf(key policy.RevokedKey) string {

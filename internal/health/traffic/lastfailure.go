@@ -30,18 +30,13 @@ func (l *lastFailures) note(r *Request) {
 // Unrecovered returns the latest failure within the span whose watched route has had no success since. The time is zero
 // if there is none. It has no effect on the votes.
 func (m *Monitor) Unrecovered(span time.Duration) (displayName string, at time.Time) {
-	latest := time.Now().Add(-span).UnixNano()
 	for route, isWatched := range m.watchedRoutes() {
 		value, _ := m.lastFailures.byRoute.Load(route)
-		failedAt, hasFailed := value.(*atomic.Int64)
-		if !hasFailed || !isWatched {
-			continue
-		}
-
-		if when := failedAt.Load(); when > latest {
-			latest = when
-			displayName = failingRoute{name: route}.target()
-			at = time.Unix(0, when)
+		if failedAt, ok := value.(*atomic.Int64); ok && isWatched {
+			if when := time.Unix(0, failedAt.Load()); when.After(at) && time.Since(when) < span {
+				displayName = failingRoute{name: route}.target()
+				at = when
+			}
 		}
 	}
 	return displayName, at

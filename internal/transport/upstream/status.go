@@ -15,12 +15,11 @@ const (
 
 // Status describes one instance in a pool.
 type Status struct {
-	Service string // the result of URL.Service
-	Host    string // the host as written in the URL
-	Address string // IP:PORT; empty if the host has no known address
-	State   string
-	Active  int // number of in-flight requests
-
+	Service     string // the result of URL.Service
+	Host        string // the host as written in the URL
+	Address     string // IP:PORT; empty if the host has no known address
+	State       string
+	Active      int       // number of in-flight requests
 	LastAttempt time.Time // when the last attempt to reach it failed; meaningful only if it's Unreachable
 }
 

@@ -122,12 +122,11 @@ func (p *Proxy) limit(k kind) int {
 
 // Instance is the state of one address of an upstream, as this gateway sees it.
 type Instance struct {
-	Service string // scheme and hosts of the upstream; routes to the same hosts share their instances
-	Host    string // the host as written in the upstream's URL
-	Address string // IP:PORT; empty until the host is resolved
-	State   string // unused (no request yet), up, failing (it responds with errors) or unreachable
-	Active  int    // number of in-flight requests, including open WebSockets and event streams
-
+	Service     string    // scheme and hosts of the upstream; routes to the same hosts share their instances
+	Host        string    // the host as written in the upstream's URL
+	Address     string    // IP:PORT; empty until the host is resolved
+	State       string    // unused (no request yet), up, failing (it responds with errors) or unreachable
+	Active      int       // number of in-flight requests, including open WebSockets and event streams
 	LastAttempt time.Time // when the last attempt to reach it failed; meaningful only if it's unreachable
 }
 
