@@ -30,6 +30,9 @@ func TestCommands_FitTheTerminal(t *testing.T) {
 
 	customer := fleet.SignUp(wideName)
 	fleet.Change(http.MethodPatch, fixture.RegistryPath(customer.Project), `{"requests_per_day":"unlimited"}`)
+	const limits = `{"requests_per_minute":60,"requests_per_day":10000,"credits_per_month":5000000}`
+	fleet.Change(http.MethodPost, fixture.RegistryPath(customer.Project)+"/keys", limits).Parse(&customer)
+	g.ClientWith(t, customer.Key).Do(harness.Get(longPath))
 	keyID := "key_" + uuid.NewString()
 	c := g.ClientWith(t, fixture.KeyOf(t, g, customer.Project, keyID))
 
@@ -54,6 +57,7 @@ func TestCommands_FitTheTerminal(t *testing.T) {
 		{c.Environ(), "locks", keyID, "LOCK HOLDER HELD FOR ENDS IN FENCING TOKEN WAITING"},
 		{manager, "project list", "requests_per_day=unlimited", "PROJECT NAME PLAN SUSPENDED OWN LIMITS"},
 		{manager, "project show " + wideName, "requests_per_day unlimited project", "requests_per_day 1000000000000 project"},
+		{manager, "key usage " + wideName + " " + customer.KeyID, "REQUESTS", "DAY (UTC) REQUESTS FAILED LIMITED CREDITS"},
 		{manager, "project changes", "requests_per_day=unlimited", "NUMBER TIME (UTC) BY PROJECT KEY ID NEW STATE"},
 		{nil, "policy check " + policy, longPath, "valid policy"},
 		{nil, "policy explain --path " + longPath + " " + policy, "requests_per_month unlimited default", "requests_per_month 1000000000000 default"},

@@ -30,6 +30,8 @@ type Result struct {
 	Suspended   bool `json:"project_suspended,omitempty"`
 	Denied      bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so requests get 403
 
+	Limits map[string]int64 `json:"limits,omitempty"` // an issued or adopted key's own limits
+
 	// RegistryUnseen is true if the registry couldn't be read, so the result may miss a revocation or suspension.
 	RegistryUnseen bool `json:"registry_unseen,omitempty"`
 
@@ -166,6 +168,10 @@ func applyPolicy(policy *policy.Policy, principal auth.Principal) Result {
 	if project.Revoked(principal.KeyID) {
 		i.Valid = false
 		i.Reason = "this key was revoked"
+	}
+
+	if key := project.Key(principal.KeyID); key != nil {
+		i.Limits = key.Limits.ByName()
 	}
 
 	i.ManageLocks = i.Valid && !project.Blocked() && principal.CanManageLocks()

@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/command/internal/clitest"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
 func TestKeyLimits_AreSetShownAndRemoved(t *testing.T) {
@@ -45,12 +46,20 @@ func TestKeyLimits_AreSetShownAndRemoved(t *testing.T) {
 		"orders", "limited to 1 request per day, 500 credits per month.")
 	s.Succeeds("project show acme", id+" bot", "1 of 1 request today")
 	s.Succeeds("project changes acme", "credits_per_month=500 label=bot", "requests_per_day=1")
+	s.Succeeds("project changes --json", `"limits":{"credits_per_month":500,"requests_per_day":1}`)
 	s.Succeeds("key update acme "+id+" --limit requests_per_day=unlimited --limit credits_per_month=unlimited", "orders", "no limits of its own")
 	s.Succeeds("key update acme "+id+" --permissions=", "no permissions")
 
 	s.Succeeds("key revoke acme " + id)
 	s.Fails("key update acme "+id+" --label late", "is revoked")
 	s.Fails("key usage acme key_0123456789abcdef", "no issued or adopted key")
+}
+
+func TestKeyInspect_ShowsAKeysLimits(t *testing.T) {
+	database := pgtest.Start(t).URL() // a running gateway would lock a file
+	_, s := clitest.StartRegistry(t, app, map[string]string{"GATEWAY_REGISTRY": database})
+	s.Word("project add acme")
+	s.WithStdin(s.Word("key issue acme --limit credits_per_day=5")).Succeeds("key inspect", `"credits_per_day": 5`)
 }
 
 func TestKeyLimits_MistakesAreRefusedBeforeAnyCall(t *testing.T) {

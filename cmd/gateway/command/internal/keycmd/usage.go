@@ -22,15 +22,18 @@ type usageFlags struct {
 }
 
 func (f *usageFlags) declare(flags *pflag.FlagSet) {
-	flags.Func("since", "start `time`, for example 2026-12-01, yesterday or 7d (default: the project's billing month)", func(text string) (err error) {
-		f.query.Since, err = input.ParseTime(text, time.Now())
-		return err
-	})
-	flags.Func("until", "end `time`, exclusive (default: now)", func(text string) (err error) {
-		f.query.Until, err = input.ParseTime(text, time.Now())
-		return err
-	})
+	flags.Func("since", "start `time`, for example 2026-12-01, yesterday or 7d (default: the project's billing month)", timeSetter(&f.query.Since))
+	flags.Func("until", "end `time`, exclusive (default: now)", timeSetter(&f.query.Until))
 	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array")
+}
+
+func timeSetter(target *time.Time) func(string) error {
+	return func(text string) (err error) {
+		if *target, err = input.ParseTime(text, time.Now()); err != nil {
+			return fmt.Errorf("use %w", err)
+		}
+		return nil
+	}
 }
 
 // keyUsage implements "gateway key usage". It prints a row for each day to stdout, and what may be missing to stderr.
