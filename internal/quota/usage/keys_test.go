@@ -66,12 +66,13 @@ func TestKeys_AnIdleGatewayRereadsTheBalance(t *testing.T) {
 	for name, billingDay := range map[string]int{"calendar month": 0, "billing day": 20} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, s *server) {
+				sleep(24*time.Hour - 5*time.Minute)
 				busy, idle := s.gatewayWithKeys(), s.gatewayWithKeys()
 				wantKeyBalance(t, "at first", idle, billingDay, 0, 0)
 
 				sleep(time.Minute)
 				admit(busy.Keys(), agentKey, Caller{}, 3)
-				sleep(24 * time.Hour)
+				sleep(10 * time.Minute) // past midnight
 				admit(busy.Keys(), agentKey, Caller{}, 2)
 				sleep(time.Minute)
 				wantKeyBalance(t, "after another gateway served it", idle, billingDay, 2, 5)
@@ -109,10 +110,11 @@ func TestKeys_TheMonthEndsOnTheBillingDay(t *testing.T) {
 
 func TestKeys_AreReadWithoutAFlush(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
+		sleep(24*time.Hour - time.Minute)
 		keys := s.gatewayWithKeys().Keys()
 		other := uuid.UUID{10}
 		admit(keys, agentKey, Caller{}, 1)
-		sleep(24*time.Hour + time.Second)
+		sleep(2*time.Minute + time.Second) // past midnight
 		s.set(func() { s.added = nil })
 
 		admit(keys, agentKey, Caller{}, 2)

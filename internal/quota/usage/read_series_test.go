@@ -63,36 +63,46 @@ func TestReadSeries_SaysWhatIsNoLongerKept(t *testing.T) {
 	})
 }
 
-func TestReadSeries_AnEndedRangeWaitsForAllUsage(t *testing.T) {
+// beforeMidnight runs a test for projects and for keys. It starts two gateways, ten minutes before the day ends.
+func beforeMidnight(t *testing.T, test func(t *testing.T, reader, other *Meter, today Query)) {
 	for name, pick := range map[string]func(*Meter) *Meter{"project": func(m *Meter) *Meter { return m }, "key": (*Meter).Keys} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, s *server) {
-				reader := pick(s.gatewayWithKeys())
+				today := Query{Project: billing, By: ByDay, Since: newYear, Until: newYear.AddDate(0, 0, 1)}
+				s.gatewayWithKeys().Close(t.Context()) // counting begins
+				sleep(time.Until(today.Until) - 10*time.Minute)
+
+				reader := s.gatewayWithKeys()
 				sleep(3 * time.Second) // so that the other gateway's writes come later
-				other := pick(s.gatewayWithKeys())
-				midnight := newYear.AddDate(0, 0, 1)
-
-				sleep(time.Until(midnight) - time.Second)
-				admit(reader, billing, ada, 1)
-				admit(other, billing, ada, 2)
-				sleep(time.Second)
-				admit(reader, billing, ada, 4)
-				wantSeries(t, reader, Query{By: ByDay, Since: newYear, Until: midnight}, []int64{3})
-
-				// The other gateway crashes shortly before the second day ends.
-				secondDay := Query{Project: billing, By: ByDay, Since: midnight, Until: midnight.AddDate(0, 0, 1)}
-				sleep(time.Until(secondDay.Until) - 10*time.Minute)
-				other.stop()
-				sleep(5 * time.Minute)
-				wantSeries(t, reader, secondDay, []int64{4}, causeSilent)
-
-				sleep(10 * time.Minute)
-				if _, err := reader.ReadSeries(t.Context(), secondDay); err == nil || !strings.Contains(err.Error(), "has crashed") {
-					t.Errorf("soon after a crash, an ended range has the error %v, want one about the crash", err)
-				}
-				sleep(endedAge)
-				wantSeries(t, reader, secondDay, []int64{4}, causeEnded)
+				test(t, pick(reader), pick(s.gatewayWithKeys()), today)
 			})
 		})
 	}
+}
+
+func TestReadSeries_AnEndedRangeWaitsForOtherGateways(t *testing.T) {
+	beforeMidnight(t, func(t *testing.T, reader, other *Meter, today Query) {
+		sleep(time.Until(today.Until) - time.Second)
+		admit(reader, billing, ada, 1)
+		admit(other, billing, ada, 2)
+		sleep(time.Second)
+		admit(reader, billing, ada, 4)
+		wantSeries(t, reader, today, []int64{3})
+	})
+}
+
+func TestReadSeries_AnEndedRangeFailsUntilACrashIsCertain(t *testing.T) {
+	beforeMidnight(t, func(t *testing.T, reader, other *Meter, today Query) {
+		admit(reader, billing, ada, 4)
+		other.stop()
+		sleep(5 * time.Minute)
+		wantSeries(t, reader, today, []int64{4}, causeSilent)
+
+		sleep(10 * time.Minute)
+		if _, err := reader.ReadSeries(t.Context(), today); err == nil || !strings.Contains(err.Error(), "has crashed") {
+			t.Errorf("soon after a crash, an ended range has the error %v, want one about the crash", err)
+		}
+		sleep(endedAge)
+		wantSeries(t, reader, today, []int64{4}, causeEnded)
+	})
 }
