@@ -30,7 +30,7 @@ import (
 // If GATEWAY_RATE_LIMIT_STORE is set, the opener also passes that store to the gateway through store.Options.
 func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 	opener := func(options store.Options) (store.Store, error) {
-		if settings.StoreUnset {
+		if settings.DefaultStore != "" && settings.Store.String() == settings.DefaultStore { // unless the program replaced it
 			return nil, &input.SettingError{Name: "GATEWAY_STORE", Err: storeerr.ErrNotSet}
 		}
 		if settings.RateLimitStore.IsSet() && options.RateLimits != nil {

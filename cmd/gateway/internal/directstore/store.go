@@ -25,7 +25,7 @@ func OpenWith(settings configs.Settings, log *slog.Logger) (store.Store, error) 
 	if settings.Store.Scheme == configs.SchemePostgres {
 		log = slog.New(slog.DiscardHandler) // this store logs only its standby status, which "gateway check" prints anyway
 	}
-	settings.StoreUnset = false // a command grants no locks, so it may use the default file
+	settings.DefaultStore = "" // a command grants no locks, so it may use the default file
 	open, _ := stores.FromSettings(settings)
 	return open(store.Options{Timeout: settings.StoreTimeout, Released: func(uuid.UUID, string) {}, Logger: log})
 }

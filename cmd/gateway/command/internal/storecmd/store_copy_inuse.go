@@ -28,7 +28,7 @@ func copyInUse(ctx context.Context, from, to store.Store, progress io.Writer) er
 	}
 
 	for _, part := range inuse.Recorded(names) {
-		fmt.Fprintf(progress, "note: %s is in use on FROM, so %ss on TO must set it too.\n", part.Setting(), part.Role)
+		fmt.Fprintf(progress, "note: The %[1]ss on FROM have used %[2]s, so %[1]ss on TO must set it too.\n", part.Role, part.Setting())
 	}
 	return nil
 }
