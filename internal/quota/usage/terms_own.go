@@ -10,6 +10,9 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
+// frozenAge is the delay in noticing a month's end that shows a gateway was frozen, and not just waiting for the store.
+const frozenAge = 5 * time.Minute
+
 // ownTerms holds the terms that this gateway has served with, by month. It has its own mutex so that merging a large
 // policy file doesn't delay requests.
 type ownTerms struct {
@@ -44,13 +47,13 @@ func (m *Meter) SetTerms(file TermsRecord) {
 
 // enterMonth adds the current file to the current month, if that month is new, and marks it as a final file of the
 // month that ended. Every write comes here first, so the heartbeat holds back that month's bill until the mark is
-// stored. A gateway that stopped or crashed earlier leaves no mark. The caller holds mu.
+// stored. A gateway that stopped, crashed or was frozen earlier leaves no mark. The caller holds mu.
 func (t *ownTerms) enterMonth(now time.Time) {
 	if month := Month.At(now); t.file != nil && t.months[month] == nil {
 		since := later(month.Start(), earlier(t.loaded, now)) // not the month's start if the clock was set back
 		t.add(month, t.file.Since(since), since)
 
-		if ended := Month.At(month.Start().Add(-time.Hour)); t.months[ended] != nil {
+		if ended := Month.At(month.Start().Add(-time.Hour)); t.months[ended] != nil && now.Sub(month.Start()) < frozenAge {
 			t.add(ended, t.file.loadedAt(t.loaded.Add(finalBonus)), since)
 		}
 	}

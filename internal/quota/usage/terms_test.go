@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -126,6 +127,39 @@ func TestTerms_FinalFileCountsEvenIfItChangesNothingAtFirst(t *testing.T) {
 		sleep(5 * time.Minute)
 		distant.setDown(false)
 		sleep(writeInterval)
+		s.wantShop("2000-01", "shop pro 0 pro:01-31 free:01-31")
+	})
+}
+
+// By the time that a frozen gateway resumes, the month's bill may have been returned.
+func TestTerms_GatewayThatIsFrozenAtTheEndOfTheMonthIsNotServing(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		time.Sleep(time.Until(at("2000-01-31 23:00")))
+		s.gateway().SetTerms(onPro)
+		sleep(time.Second)
+		canary := s.gateway()
+		canary.SetTerms(onFree)
+
+		sleep(5 * time.Minute)
+		canary.withQueue(t.Context(), func(context.Context) { sleep(90 * time.Minute) })
+		s.wantShop("2000-01", "shop pro 0 pro:01-31 free:01-31")
+		sleep(time.Minute)
+		s.wantShop("2000-01", "shop pro 0 pro:01-31 free:01-31")
+	})
+}
+
+func TestTerms_GatewayThatIsCutOffAtTheEndOfTheMonthIsServing(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		time.Sleep(time.Until(at("2000-01-31 23:50")))
+		m := s.gateway()
+		m.SetTerms(onPro)
+		s.serveWith("2000-01-31 23:55", onFree)
+
+		s.setDown(true)
+		m.Add(Request{Project: shop, Time: time.Now()})
+		sleep(30 * time.Minute)
+		s.setDown(false)
+		sleep(time.Minute)
 		s.wantShop("2000-01", "shop pro 0 pro:01-31 free:01-31")
 	})
 }
