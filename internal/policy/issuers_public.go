@@ -19,6 +19,7 @@ var publicIssuers = map[string]string{ //nolint:gosec // these are URLs and exam
 var ownerClaims = []string{
 	"sub",
 	"repository", "repository_id", "repository_owner", "repository_owner_id", "enterprise", "enterprise_id", "workflow_ref", "job_workflow_ref",
+	"environment_node_id", "ci_config_ref_uri",
 	"project_id", "project_path", "namespace_id", "namespace_path", "job_project_id", "job_project_path", "job_namespace_id", "job_namespace_path",
 }
 

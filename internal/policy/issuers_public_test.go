@@ -26,6 +26,8 @@ func TestIssuers_PublicIssuerNeedsARepository(t *testing.T) {
 		{name: "a claim that doesn't exist yet", issuer: gitlab, fields: "claims: {region: eu}", isRefused: true},
 		{name: "an owner and a property", issuer: github, fields: `claims: {repository_owner_id: "7", repo_property_team: payments}`},
 		{name: "a reusable workflow", issuer: github, fields: `claims: {job_workflow_ref: "acme/ci/.github/workflows/deploy.yml@refs/heads/main"}`},
+		{name: "a project's pipeline", issuer: gitlab, fields: `claims: {ci_config_ref_uri: "gitlab.com/acme/shop//.gitlab-ci.yml@refs/heads/main"}`},
+		{name: "one repository's environment", issuer: github, fields: "claims: {environment_node_id: EN_kwDOAAAAB84AAAAH}"},
 		{name: "a subject", issuer: github, fields: `subjects: ["repo:acme/shop:ref:refs/heads/main"]`},
 		{name: "a repository and a branch", issuer: github, fields: `claims: {repository_id: "7", ref: refs/heads/main}`},
 		{name: "a group", issuer: gitlab, fields: "claims: {namespace_path: acme}"},
