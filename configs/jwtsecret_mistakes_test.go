@@ -94,7 +94,7 @@ func TestSecretFile_RefusesGuessableLineAmongSeveral(t *testing.T) {
 		"Production\tsigning\tsecret,\trotated\tin\tMarch",
 		"Production\u00a0signing\u00a0secret,\u00a0rotated\u00a0in\u00a0March",
 		"生产环境的签名密钥，三月份已经轮换过",
-		"Signaturschlüssel-für-die-Produktion",
+		"Signaturschlüssel-für-den-Betrieb",
 		strings.Repeat("=", 40),
 		strings.Repeat("─", 40),
 		strings.Repeat("changeme", 4),

@@ -274,7 +274,7 @@ func announceHugeUpload(t *testing.T, r role) string {
 	conn := harness.Connect(t, g)
 	fmt.Fprint(conn, "POST /upload HTTP/1.1\r\nHost: x\r\nContent-Length: 100000000\r\n\r\n"+strings.Repeat("x", 16<<10))
 
-	response, _, err := harness.ReadResponse(bufio.NewReader(conn), false) //nolint:bodyclose // already read
+	response, _, err := harness.ReadResponse(bufio.NewReader(conn), false)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -36,7 +36,7 @@ func (k *Key) setLimit(field string, value json.RawMessage) (err error) {
 	return nil
 }
 
-// parseKeyMembers is like parseMembers, but also accepts a key's limits.
+// parseKeyMembers parses a request body that may have the known fields and a key's limits.
 func parseKeyMembers(body []byte, others ...string) (members, error) {
 	known := slices.Concat(others, limitdef.KeyFields[:])
 	return parseObject(body, func(name string) error {

@@ -60,7 +60,7 @@ func (c *Console) addBudgets(ctx context.Context, issued []IssuedKey) (caveats [
 	}
 	caveats = keys.AddBudgets(ctx, c.KeyUsage, c.Policy(), rows)
 	for i, row := range rows {
-		issued[i].Budget = row.Budget.Text()
+		issued[i].Budget = row.LimitsText()
 	}
 	return caveats
 }

@@ -167,7 +167,7 @@ func (p *pastState) applyKey(key registry.Key) string {
 		return describeKeyChange(before, key)
 	}
 
-	withLimits := strings.TrimSuffix(key.ID+" with "+keys.Budget{Limits: key.LimitsByName()}.Text(), " with ")
+	withLimits := strings.TrimSuffix(key.ID+" with "+keys.Budget{Limits: key.LimitsByName()}.LimitsText(), " with ")
 	if key.IsAdopted() {
 		return "Adopted " + withLimits
 	}

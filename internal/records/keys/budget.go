@@ -21,8 +21,8 @@ type Budget struct {
 	Used   map[string]int64 `json:"used,omitempty"` // by the names of the daily and monthly quotas; nil if unknown
 }
 
-// Text returns the budget in words, like "60 requests per minute, 412 of 500 credits this month".
-func (b Budget) Text() string {
+// LimitsText returns the budget in words, like "60 requests per minute, 412 of 500 credits this month".
+func (b Budget) LimitsText() string {
 	var parts []string
 	for _, field := range limitdef.KeyFields {
 		limit, isSet := b.Limits[field]

@@ -79,7 +79,7 @@ func printKeys(out io.Writer, rows []keys.Row) error {
 
 		cells := []string{
 			r.Label(), r.KeyID, string(r.Role), strings.Join(r.Permissions, ","),
-			expires, keyTime(r.FirstUsed), keyTime(r.LastUsed), r.State(time.Now()), r.Budget.Text(),
+			expires, keyTime(r.FirstUsed), keyTime(r.LastUsed), r.State(time.Now()), r.LimitsText(),
 		}
 		t.Add(cells...)
 	}

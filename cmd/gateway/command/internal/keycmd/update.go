@@ -107,5 +107,5 @@ func describeLimits(key customers.Key) string {
 	if len(key.Limits) == 0 {
 		return ""
 	}
-	return "It's limited to " + keys.Budget{Limits: key.Limits}.Text() + ". "
+	return "It's limited to " + keys.Budget{Limits: key.Limits}.LimitsText() + ". "
 }
