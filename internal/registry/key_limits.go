@@ -19,6 +19,10 @@ func (k Key) LimitsByName() map[string]int64 { return k.Limits.ByName() }
 
 // setLimit sets one of the limitdef.KeyFields. Both null and "unlimited" remove the limit.
 func (k *Key) setLimit(field string, value json.RawMessage) (err error) {
+	if string(value) == "0" { // the policy's advice for 0 is about plans
+		return refuse(Invalid, "The '%s' field must be at least 1. To stop the key, revoke it.", field)
+	}
+
 	var limit int64
 	if !isNull(value) {
 		if value, err = parseLimit(field, value); err != nil {

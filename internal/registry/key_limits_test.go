@@ -59,7 +59,7 @@ func TestUpdate_RefusesBadInput(t *testing.T) {
 			`{"max_leases": 5}`:                  allLimits,
 			`{"billing_day": 5}`:                 allLimits,
 			`{"limits": {"credits_per_day": 5}}`: allLimits,
-			`{"credits_per_day": 0}`:             "credits_per_day",
+			`{"credits_per_day": 0}`:             "revoke it",
 			`{"credits_per_day": -1}`:            "credits_per_day",
 			`{"credits_per_day": 1.5}`:           "credits_per_day",
 			`{"credits_per_day": "5"}`:           "credits_per_day",
