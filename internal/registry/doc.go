@@ -51,11 +51,4 @@
 // The change history and the plans for a bill are read from the table over separate connections, which may reach a
 // different database server than the follower's. Each search therefore checks that its server has the follower's last
 // change. If it doesn't, the search borrows the follower's connection.
-//
-// # Rejected designs
-//
-// Reconnecting every few seconds sent healthy gateways back to a former primary.
-//
-// Gateways could keep enforcing the revocations that a restore lost, but only some gateways would remember them. A
-// worker could then acquire a lock through one gateway and lose it when another refuses its key.
 package registry
