@@ -139,6 +139,25 @@ func TestKeyLimits_HideTheKeyFromRelease030(t *testing.T) {
 		if again := adopt(""); !again.Key.Revoked || g.Handles([]byte(secret)) {
 			t.Errorf("after 0.30.0 changed it, importing the key gives %+v, want it revoked and unrecognized", again)
 		}
+		g.must(g.create(globex, ""))
+		_, err := g.adopt(globex, secret, "")
+		wantOutcome(t, "adopting the key in another project", err, "conflict")
+	})
+}
+
+// Otherwise 0.30.0 would let another project adopt the key, and would fail to import it again.
+func TestKeyLimits_DontHideARevokedKey(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		g.must(g.create(acme, ""))
+		id, secret := g.issue(acme, `{"credits_per_day": 5}`)
+		g.must(g.revoke(acme, id, false))
+
+		var stored storedKey
+		g.must(json.Unmarshal(db.dump()[len(db.dump())-1].State, &stored))
+		if hash := issuedkey.HashOf([]byte(secret)); stored.SHA256 != hex.EncodeToString(hash[:]) {
+			t.Errorf("a revoked key with limits is stored as %+v, want its hash %x in sha256", stored, hash[:])
+		}
 	})
 }
 
