@@ -87,6 +87,30 @@ func TestKeys_AnIdleGatewayRereadsTheBalance(t *testing.T) {
 	}
 }
 
+func TestReadKeys_EachKeyHasItsOwnBillingMonth(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		sleep(time.Until(time.Date(2000, time.March, 10, 12, 0, 0, 0, time.UTC)))
+		s.addDays(40)
+		keys := s.gatewayWithKeys().Keys()
+
+		for billingDay, days := range map[int]int64{0: 10, 8: 3, 20: 20} {
+			got, _, err := keys.ReadKeys(t.Context(), map[uuid.UUID]int{agentKey: billingDay, {10}: 11, {11}: 10}, time.Now())
+			if want := (Spending{Today: Amount{Requests: 1}, ThisMonth: Amount{Requests: days}}); got[agentKey] != want || err != nil {
+				t.Errorf("with the billing day %d, ReadKeys returned %+v and %v, want %+v", billingDay, got[agentKey], err, want)
+			}
+		}
+	})
+}
+
+func TestKeys_OnlyReadsForRequestsAreUnpaced(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		reader := s.gatewayWithKeys().Keys().reader
+		if background, awaited := reader.beginRead(afterTick), reader.beginRead(forRequest); background.isUrgent || !awaited.isUrgent {
+			t.Errorf("isUrgent is %v after a tick and %v for a request, want false and true", background.isUrgent, awaited.isUrgent)
+		}
+	})
+}
+
 func TestKeys_TheMonthEndsOnTheBillingDay(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		const billingDay = 15
@@ -119,7 +143,7 @@ func TestKeys_AreReadWithoutAFlush(t *testing.T) {
 
 		admit(keys, agentKey, Caller{}, 2)
 		admit(keys, other, Caller{}, 4)
-		got, _, err := keys.ReadKeys(t.Context(), []uuid.UUID{other, agentKey, {11}}, 0, time.Now())
+		got, _, err := keys.ReadKeys(t.Context(), map[uuid.UUID]int{other: 0, agentKey: 0, {11}: 0}, time.Now())
 		want := Spending{Today: Amount{Requests: 2}, ThisMonth: Amount{Requests: 3}}
 		if got[agentKey] != want || got[other].ThisMonth.Requests != 4 || len(got) != 2 || err != nil {
 			t.Errorf("ReadKeys returned %+v and %v, want %+v for one key and 4 requests for the other", got, err, want)

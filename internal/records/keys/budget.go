@@ -3,8 +3,6 @@ package keys
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -48,19 +46,15 @@ func (b Budget) LimitsText() string {
 // AddBudgets sets the Budget of each row whose key has limits. meter is the keys' Meter, or nil. AddBudgets returns a
 // sentence for each reason why usage may be missing.
 func AddBudgets(ctx context.Context, meter *usage.Meter, current *policy.Policy, rows []Row) (caveats []string) {
-	byBillingDay := map[int]map[uuid.UUID]*Budget{} // keys whose months start on the same day are read together
+	budgets := map[uuid.UUID]*Budget{}
+	billingDays := map[uuid.UUID]int{}
 	for i, row := range rows {
 		project := current.Project(row.ProjectID)
-		key := project.Key(row.KeyID)
-		if key == nil || key.Limits == (policy.KeyLimits{}) {
-			continue
+		if key := project.Key(row.KeyID); key != nil && key.Limits != (policy.KeyLimits{}) {
+			rows[i].Limits = key.Limits.ByName()
+			budgets[key.UsageID] = &rows[i].Budget
+			billingDays[key.UsageID] = project.BillingDay
 		}
-
-		rows[i].Limits = key.Limits.ByName()
-		if byBillingDay[project.BillingDay] == nil {
-			byBillingDay[project.BillingDay] = map[uuid.UUID]*Budget{}
-		}
-		byBillingDay[project.BillingDay][key.UsageID] = &rows[i].Budget
 	}
 	if meter == nil {
 		return nil
@@ -68,21 +62,17 @@ func AddBudgets(ctx context.Context, meter *usage.Meter, current *policy.Policy,
 
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
-	for billingDay, budgets := range byBillingDay {
-		spent, result, err := meter.ReadKeys(ctx, slices.Collect(maps.Keys(budgets)), billingDay, time.Now())
-		if err != nil {
-			return append(caveats, "The keys' usage can't be read now, so some limits are shown without it.")
-		}
-
-		for id, budget := range budgets {
-			today, month := spent[id].Today, spent[id].ThisMonth
-			budget.Used = map[string]int64{
-				limitdef.RequestsPerDay: today.Requests, limitdef.RequestsPerMonth: month.Requests,
-				limitdef.CreditsPerDay: today.Credits, limitdef.CreditsPerMonth: month.Credits,
-			}
-		}
-		caveats = append(caveats, result.CaveatsSinceBegan()...)
+	spent, result, err := meter.ReadKeys(ctx, billingDays, time.Now())
+	if err != nil {
+		return []string{"The keys' usage can't be read now, so some limits are shown without it."}
 	}
-	slices.Sort(caveats)
-	return slices.Compact(caveats)
+
+	for id, budget := range budgets {
+		today, month := spent[id].Today, spent[id].ThisMonth
+		budget.Used = map[string]int64{
+			limitdef.RequestsPerDay: today.Requests, limitdef.RequestsPerMonth: month.Requests,
+			limitdef.CreditsPerDay: today.Credits, limitdef.CreditsPerMonth: month.Credits,
+		}
+	}
+	return result.CaveatsSinceBegan()
 }
