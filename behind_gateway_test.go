@@ -90,8 +90,8 @@ func startChainTo(t *testing.T, inner *site, newFront func(upstream string) *sit
 		if stamp := ctx.Get(protocol.HeaderCounted); stamp != "" {
 			t.Errorf("the app's handlers got the stamp %q, want it removed", stamp)
 		}
-		if receipt := ctx.Query("receipt"); receipt != "" {
-			ctx.Set(protocol.HeaderCounted, receipt)
+		if ack := ctx.Query("receipt"); ack != "" {
+			ctx.Set(protocol.HeaderCounted, ack)
 		}
 		return ctx.Next()
 	})
@@ -293,24 +293,24 @@ func TestBehindAGateway_StampDoesNotPayForADearerRequest(t *testing.T) {
 	}
 }
 
-func TestBehindAGateway_BillsAResponseWithAnotherRequestsReceipt(t *testing.T) {
+func TestBehindAGateway_BillsAResponseWithAnotherRequestsAck(t *testing.T) {
 	t.Parallel()
 	const policy = "routes: {/: {cost: 10}}"
 	store := redistest.Start(t).URL()
 	both := startChain(t, store, policy, store, policy)
 	key, id := both.front.Key(auth.Grant{Kind: auth.AuthUser, UserID: "ann"}), uuid.NewString()
-	both.front.want(http.StatusOK, "GET /a", key) // from now on, the app adds no receipt of its own to a served request
+	both.front.want(http.StatusOK, "GET /a", key) // from now on, the app adds no acknowledgment of its own to a served request
 
 	echo := both.front.open("GET /echo", key, nil, protocol.HeaderRequestID, id)
 	readAll(t, echo)
 	refusal := both.app.open("GET /guarded", key, nil, protocol.HeaderCounted, echo.Header.Get("Stamp"), protocol.HeaderRequestID, id)
 	readAll(t, refusal)
-	receipt := refusal.Header.Get(protocol.HeaderCounted)
-	if receipt == "" {
+	ack := refusal.Header.Get(protocol.HeaderCounted)
+	if ack == "" {
 		t.Fatalf("a refused request with a stamp: got status %d without a receipt, want one", refusal.StatusCode)
 	}
 
-	both.front.want(http.StatusForbidden, "GET /a?fail=403&receipt="+receipt, key, protocol.HeaderRequestID, id)
+	both.front.want(http.StatusForbidden, "GET /a?fail=403&receipt="+ack, key, protocol.HeaderRequestID, id)
 	both.stop()
 
 	if got, want := newSiteOn(t, store, "{}").billOf(both.front.Project), (bill{Requests: 3, Credits: 20}); got != want {

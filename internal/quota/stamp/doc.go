@@ -3,8 +3,8 @@
 // The gateway sends a signed [Stamp] with the request, and the app skips what the stamp lists. Without a valid stamp,
 // the app counts the request as usual. A stamp grants no access, and each process accepts it once.
 //
-// The app can respond with a signed [Receipt], which tells the gateway what to leave out. Without a valid receipt, the
-// gateway bills the response as it would any API's. A receipt is valid only for its stamp.
+// The app can respond with a signed [Ack], which tells the gateway what to leave out. Without a valid acknowledgment, the
+// gateway bills the response as it would any API's. An acknowledgment is valid only for its stamp.
 //
 // A proxy between the two may change the URL, so a stamp is valid for any URL. It pays for a different URL only up to
 // the price that the gateway has set; see [Stamp.PaysFor].
@@ -25,6 +25,6 @@
 // every four of the seal's bytes. Gateways and apps of consecutive releases read each other's stamps, so a change to
 // this format takes two releases: one that reads the new form, and one that sends it.
 //
-// A receipt has 1 byte of flags, the credits, and 16 bytes of an HMAC-SHA256 over those and its stamp's sender and
+// An acknowledgment has 1 byte of flags, the credits, and 16 bytes of an HMAC-SHA256 over those and its stamp's sender and
 // sequence.
 package stamp

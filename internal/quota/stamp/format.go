@@ -11,7 +11,7 @@ const (
 	flagPriced
 	flagSealed // always set, because a 0.30.0 app doesn't look for the seal without it
 	flagMetered
-	flagWantsReceipt
+	flagWantsAck
 
 	auditShift = iota
 )
@@ -41,7 +41,7 @@ func appendFields(b []byte, s *Stamp) []byte {
 
 	flags := flagSealed | byte(s.Audits)<<auditShift
 	flags |= flagIf(s.IsBilled, flagBilled) | flagIf(s.IsPriced, flagPriced)
-	flags |= flagIf(s.IsMetered, flagMetered) | flagIf(s.WantsReceipt, flagWantsReceipt)
+	flags |= flagIf(s.IsMetered, flagMetered) | flagIf(s.WantsAck, flagWantsAck)
 	b = append(b, flags)
 
 	for _, count := range s.Counts {
@@ -71,7 +71,7 @@ func readHead(b []byte, s *Stamp) (rest []byte, ok bool) {
 	s.IsBilled = flags&flagBilled != 0
 	s.IsPriced = flags&flagPriced != 0
 	s.IsMetered = flags&flagMetered != 0
-	s.WantsReceipt = flags&flagWantsReceipt != 0
+	s.WantsAck = flags&flagWantsAck != 0
 	s.Audits = AuditLevel(flags >> auditShift)
 	return b[size+1:], true
 }

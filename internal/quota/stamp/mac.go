@@ -45,8 +45,8 @@ func (m *mac) signatureOf(signed []byte, project uuid.UUID, r Request) []byte {
 	return m.hashMessage()
 }
 
-// signatureOfReceipt returns a receipt's signature. Its message is too short to be mistaken for a stamp's.
-func (m *mac) signatureOfReceipt(signed []byte, to origin) []byte {
+// signatureOfAck returns an acknowledgment's signature. Its message is too short to be mistaken for a stamp's.
+func (m *mac) signatureOfAck(signed []byte, to origin) []byte {
 	m.message = binary.BigEndian.AppendUint64(m.message[:0], to.sender)
 	m.message = binary.BigEndian.AppendUint64(m.message, to.sequence)
 	m.message = append(m.message, signed...)

@@ -40,7 +40,7 @@ var (
 	errUsed      = errors.New("it has been used before")
 )
 
-// Signer issues and verifies stamps and receipts. It needs a key for that. It's safe for concurrent use.
+// Signer issues and verifies stamps and acknowledgments. It needs a key for that. It's safe for concurrent use.
 type Signer struct {
 	sender   uint64
 	sequence atomic.Uint64
@@ -149,7 +149,7 @@ func (m *mac) verify(header []byte, r Request, stamp *Stamp) (counts []byte, err
 	return counts, nil
 }
 
-// decode splits a stamp or a receipt into its signature and what precedes that.
+// decode splits a stamp or an acknowledgment into its signature and what precedes that.
 func (m *mac) decode(header []byte) (signed, signature []byte, ok bool) {
 	var err error
 	if m.value, err = base64.RawURLEncoding.AppendDecode(m.value[:0], header); err != nil || len(m.value) <= signatureSize {

@@ -62,7 +62,7 @@ func TestAccept_ReturnsTheStampOnlyForItsRequest(t *testing.T) {
 		{name: "another method", change: func(a *arrival) { a.Method = "PUT" }, wantErr: ErrSignature},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			want := Stamp{Tally: testTally, Audits: AuditsAll, WantsReceipt: true}
+			want := Stamp{Tally: testTally, Audits: AuditsAll, WantsAck: true}
 			header := signerWith("key").Append(nil, testRequest, &want, testTime)
 			want.isSameURL = !c.changesURL
 			if c.wantErr != nil {
@@ -101,7 +101,7 @@ func TestAccept_AChangedBitGainsNothing(t *testing.T) {
 	}
 }
 
-func TestReadReceipt_ReturnsOnlyTheReceiptForItsStamp(t *testing.T) {
+func TestReadAck_ReturnsOnlyTheAckForItsStamp(t *testing.T) {
 	gateway, app := signerWith("key"), signerWith("key")
 	var sent, retried, accepted Stamp
 	header := gateway.Append(nil, testRequest, &sent, testTime)
@@ -110,17 +110,17 @@ func TestReadReceipt_ReturnsOnlyTheReceiptForItsStamp(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	want := Receipt{IsRefused: true, IsReported: true, Credits: 1 << 40}
-	receipt := app.AppendReceipt(nil, &accepted, want)
-	if got, ok := gateway.ReadReceipt(receipt, &sent); !ok || got != want {
+	want := Ack{IsRefused: true, IsReported: true, Credits: 1 << 40}
+	ack := app.AppendAck(nil, &accepted, want)
+	if got, ok := gateway.ReadAck(ack, &sent); !ok || got != want {
 		t.Errorf("for its own stamp: got %+v and %t, want %+v", got, ok, want)
 	}
-	if got, ok := gateway.ReadReceipt(receipt, &retried); ok {
+	if got, ok := gateway.ReadAck(ack, &retried); ok {
 		t.Errorf("for another stamp of the same request: got %+v, want no receipt", got)
 	}
 
-	for _, forged := range append(eachBitFlipped(receipt), header, nil, []byte("not base64")) {
-		if got, ok := gateway.ReadReceipt(forged, &sent); ok {
+	for _, forged := range append(eachBitFlipped(ack), header, nil, []byte("not base64")) {
+		if got, ok := gateway.ReadAck(forged, &sent); ok {
 			t.Errorf("for the header %q: got %+v, want no receipt", forged, got)
 		}
 	}

@@ -5,8 +5,8 @@ import "github.com/google/uuid"
 // Stamp is what a gateway tells an app about a request.
 type Stamp struct {
 	Tally
-	Audits       AuditLevel // the forwarded requests that the gateway records
-	WantsReceipt bool       // true if the gateway has yet to learn that the upstream is an app
+	Audits   AuditLevel // the forwarded requests that the gateway records
+	WantsAck bool       // true if the gateway has yet to learn that the upstream is an app
 
 	origin    origin // zero until the stamp has been issued or accepted
 	isSameURL bool

@@ -131,7 +131,7 @@ func (g *guardedRequest) charge() {
 }
 
 // cost returns what the host's response costs at the app's price. The result doesn't change after the first call,
-// because a receipt may have told a gateway about it.
+// because an acknowledgment may have told a gateway about it.
 func (g *guardedRequest) cost() pricing.Charge {
 	if g.isPriced() && !g.isCostKnown {
 		seen := pricing.Response{Status: g.request.Response.StatusCode(), IsHead: g.request.IsHead()}

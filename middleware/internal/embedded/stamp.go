@@ -11,7 +11,7 @@ import (
 
 // This file agrees with a gateway in front of the host on who bills and reports a request; see package stamp.
 
-// answerStamp adds a receipt to the host's response if the gateway needs one. Call it once the handlers have returned,
+// answerStamp adds an acknowledgment to the host's response if the gateway needs one. Call it once the handlers have returned,
 // and before the request is charged or audited.
 func (g *guardedRequest) answerStamp(wasHandled bool) {
 	r, checks := g.record, g.first.Locks.Admission
@@ -20,16 +20,16 @@ func (g *guardedRequest) answerStamp(wasHandled bool) {
 		return
 	}
 
-	receipt := stamp.Receipt{IsRefused: !wasHandled && r.Code != "", IsReported: g.reportsInsteadOfGateway()}
-	r.Duplicate = !receipt.IsReported
+	ack := stamp.Ack{IsRefused: !wasHandled && r.Code != "", IsReported: g.reportsInsteadOfGateway()}
+	r.Duplicate = !ack.IsReported
 
 	front := g.pricedInFront()
 	if front != nil && !front.PaysForAnyPrice() && !front.PaysFor(g.cost().Credits) && !r.Terms.Unbilled {
-		receipt.Credits = g.cost().Credits
+		ack.Credits = g.cost().Credits
 	}
 
-	if r.Stamp.WantsReceipt || receipt != (stamp.Receipt{}) {
-		g.own.scratch = checks.Stamps.AppendReceipt(g.own.scratch[:0], &r.Stamp, receipt)
+	if r.Stamp.WantsAck || ack != (stamp.Ack{}) {
+		g.own.scratch = checks.Stamps.AppendAck(g.own.scratch[:0], &r.Stamp, ack)
 		g.host.Response.Header.SetBytesV(protocol.HeaderCounted, g.own.scratch)
 	}
 }

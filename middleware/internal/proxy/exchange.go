@@ -81,7 +81,7 @@ type exchange struct {
 	authenticatesConn bool         // true if the credential authenticates the whole connection, as NTLM does
 	passesID          bool         // true if the client's X-Request-Id is forwarded
 	hasMarks          bool         // true if the client's headerVia is forwarded; see loop.go
-	awaitsReceipt     bool         // true if the request isn't recorded as usage until the response begins; see stamp.go
+	awaitsAck         bool         // true if the request isn't recorded as usage until the response begins; see stamp.go
 	nonce             uint64       // random number sent in headerVia
 	buffers           *buffers     // nil until a response is expected and while a stream is idle
 	response          response
@@ -214,7 +214,7 @@ func (x *exchange) roundTrip(entry *shares.Entry) error {
 	began := x.elapsed()
 	err := x.send()
 	x.noteUpstreamTime(began)
-	x.readReceipt(err)
+	x.readAck(err)
 	if err != nil {
 		return err
 	}

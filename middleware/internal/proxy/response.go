@@ -24,7 +24,7 @@ const (
 	smallBodyWait   = 10 * time.Millisecond // how long to wait for a small body so that it can be sent with the head
 )
 
-// response is the head of the upstream's response. The reason, headers, upgrade and receipt fields point into the read
+// response is the head of the upstream's response. The reason, headers, upgrade and acknowledgment fields point into the read
 // buffer, so they are valid only until the next read.
 type response struct {
 	status    int
@@ -38,7 +38,7 @@ type response struct {
 	connection []string // values of the Connection headers, which name the hop-by-hop headers
 	upgrade    []byte   // protocols that the upstream offers or has switched to
 	trailers   []byte   // comma-separated names declared in Trailer headers
-	receipt    []byte   // see stamp.go
+	ack        []byte   // see stamp.go
 }
 
 type header struct{ name, value []byte }
@@ -208,7 +208,7 @@ func (r *response) add(name, value []byte) error {
 	case is("Upgrade"):
 		r.upgrade = value
 	case is(protocol.HeaderCounted): // never passed on, because it may also be an echo of the stamp
-		r.receipt = value
+		r.ack = value
 	case is("Trailer"):
 		r.trailers = append(append(r.trailers, value...), ',')
 	case is("Keep-Alive"), is("Proxy-Connection"), is("Proxy-Authenticate"), is("Proxy-Authorization"), is("TE"), is("HTTP2-Settings"),

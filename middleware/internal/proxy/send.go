@@ -180,7 +180,7 @@ func (x *exchange) try() error {
 // MarkSent records that a part of the request may have reached the upstream. It implements socket.SendObserver.
 func (x *exchange) MarkSent() {
 	x.sendStarted = true
-	if x.awaitsReceipt {
+	if x.awaitsAck {
 		x.record.Account.BeginBill()
 	} else {
 		x.record.MarkSent()

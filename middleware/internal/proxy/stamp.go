@@ -17,18 +17,18 @@ import (
 
 // appDetector learns from an upstream's responses whether it's an app. Until the first response, it may be one.
 type appDetector struct {
-	hasSentReceipt atomic.Bool
-	hasResponded   atomic.Bool
-	lastProbe      wait.LastTime // time of the last stamp that was sent only to find out whether the upstream is now an app
+	hasSentAck   atomic.Bool
+	hasResponded atomic.Bool
+	lastProbe    wait.LastTime // time of the last stamp that was sent only to find out whether the upstream is now an app
 }
 
-func (d *appDetector) mayBeApp() bool { return d.hasSentReceipt.Load() || !d.hasResponded.Load() }
+func (d *appDetector) mayBeApp() bool { return d.hasSentAck.Load() || !d.hasResponded.Load() }
 
-// note records a response. A 5xx without a receipt proves nothing, because it can come from a proxy in between.
-func (d *appDetector) note(status int, hasReceipt bool) {
+// note records a response. A 5xx without an acknowledgment proves nothing, because it can come from a proxy in between.
+func (d *appDetector) note(status int, hasAck bool) {
 	switch {
-	case !d.hasSentReceipt.Load() && hasReceipt:
-		d.hasSentReceipt.Store(true)
+	case !d.hasSentAck.Load() && hasAck:
+		d.hasSentAck.Store(true)
 	case !d.hasResponded.Load() && status < http.StatusInternalServerError:
 		d.hasResponded.Store(true)
 	}
@@ -42,31 +42,31 @@ func (x *exchange) appendStamp(b, target []byte) []byte {
 	}
 
 	// If nothing was counted, a stamp only keeps reports from counting the request twice.
-	x.awaitsReceipt = app.mayBeApp()
-	if r.Stamp.IsEmpty() && !x.awaitsReceipt && !app.lastProbe.OncePer(time.Second) {
+	x.awaitsAck = app.mayBeApp()
+	if r.Stamp.IsEmpty() && !x.awaitsAck && !app.lastProbe.OncePer(time.Second) {
 		return b
 	}
 
 	r.Stamp.Audits = x.proxy.Audit.Level()
-	r.Stamp.WantsReceipt = !app.hasSentReceipt.Load()
+	r.Stamp.WantsAck = !app.hasSentAck.Load()
 	now := x.started.Add(x.times.body + x.times.queue) // close enough, and cheaper than reading the clock
 	b = append(b, protocol.HeaderCounted+": "...)
 	b = signer.Append(b, stamp.Request{ID: r.RequestID, Method: r.Method, Target: target}, &r.Stamp, now)
 	return append(b, "\r\n"...)
 }
 
-// readReceipt applies an app's receipt, if the response has one, and records a request that was sent as usage unless
+// readAck applies an app's acknowledgment, if the response has one, and records a request that was sent as usage unless
 // the app has refused it. sendErr is the result of x.send.
-func (x *exchange) readReceipt(sendErr error) {
+func (x *exchange) readAck(sendErr error) {
 	r := x.record
 	if sendErr == nil && r.Stamp.IsSigned() {
-		receipt, isValid := x.proxy.admission.Stamps.ReadReceipt(x.response.receipt, &r.Stamp)
+		ack, isValid := x.proxy.admission.Stamps.ReadAck(x.response.ack, &r.Stamp)
 		x.route.service.app.note(x.response.status, isValid)
 
 		// The app's middleware can replace a refusal with content.
-		x.bill.isWaived = receipt.IsRefused && x.response.status >= http.StatusMultipleChoices
-		r.Account.CreditsElsewhere = receipt.Credits
-		r.Duplicate = receipt.IsReported
+		x.bill.isWaived = ack.IsRefused && x.response.status >= http.StatusMultipleChoices
+		r.Account.CreditsElsewhere = ack.Credits
+		r.Duplicate = ack.IsReported
 	}
 
 	if x.sendStarted && !x.bill.isWaived {
