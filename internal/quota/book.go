@@ -47,7 +47,7 @@ func (b *book) settle(own, elsewhere int64) {
 
 	switch {
 	case own > 0:
-		b.meter.Add(usage.Request{Time: time.Now(), Project: b.owner, Outcome: usage.Charged, Credits: own, Reserved: b.reserved})
+		b.meter.Add(usage.Request{Time: time.Now(), Project: b.owner, Outcome: usage.Billed, Credits: own, Reserved: b.reserved})
 	case b.reserved != usage.Amount{}:
 		b.meter.Release(b.owner, b.reserved)
 	}

@@ -18,7 +18,7 @@ func TestProject_ShowsItsKeysLimitsAndTheirChanges(t *testing.T) {
 	f.succeeds(f.console.Registry.Update(t.Context(), signup, f.project, key.ID, []byte(`{"credits_per_month":500,"requests_per_day":null}`)))
 
 	f.console.KeyUsage = f.usage.Keys()
-	f.usage.Keys().Add(usage.Request{Time: time.Now(), Project: key.UsageID(), Outcome: usage.Charged, Credits: 412})
+	f.usage.Keys().Add(usage.Request{Time: time.Now(), Project: key.UsageID(), Outcome: usage.Billed, Credits: 412})
 
 	f.wantOrder(projectPath(f.project), "Issued keys", key.ID, "412 of 500 credits this month", "Changes",
 		"Set "+key.ID+" to credits_per_month: 500 (was 400), requests_per_day: none (was 9)",

@@ -54,7 +54,7 @@ func TestPrice_Charge(t *testing.T) {
 		"a cancelled error":                    {byField, Response{Status: 400, End: Cancelled, Numbers: found(1)}, 1},
 		"a rise after the client disconnected": {byField, Response{Status: 200, End: Abandoned, Numbers: risen(2)}, 100},
 	} {
-		if got := c.price.Charge(c.response).Credits; got != c.want {
+		if got := c.price.CostOf(c.response).Credits; got != c.want {
 			t.Errorf("%s: costs %d, want %d", name, got, c.want)
 		}
 	}
@@ -96,7 +96,7 @@ func TestPrice_ChargeReportsReasonForEstimate(t *testing.T) {
 		"a running total that is cut off":     {byField, stopped(risen(2)), ""},
 		"a running total that is interrupted": {byField, broken(risen(2)), ""},
 	} {
-		if got := c.price.Charge(c.response).Estimated; got != c.want {
+		if got := c.price.CostOf(c.response).Estimated; got != c.want {
 			t.Errorf("%s: the reason is %q, want %q", name, got, c.want)
 		}
 	}

@@ -52,7 +52,7 @@ func TestBalance_IncludesUsageFromAllGateways(t *testing.T) {
 }
 
 func charge(m *Meter, credits int64) {
-	m.Add(Request{Time: time.Now(), Project: billing, Outcome: Charged, Credits: credits})
+	m.Add(Request{Time: time.Now(), Project: billing, Outcome: Billed, Credits: credits})
 }
 
 func (s *server) wantCredits(when string, m *Meter, today, thisMonth int64) {

@@ -79,7 +79,7 @@ func benchmarkAdmit(b *testing.B, policyText string) {
 		r := o.Begin(c)
 		must(a.Admit(c, r, route))
 		r.MarkSent()
-		r.Charge(route.Cost)
+		r.BillCredits(route.Cost)
 		o.End(c, r, time.Now())
 
 		c.ResetUserValues()

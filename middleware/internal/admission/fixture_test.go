@@ -211,7 +211,7 @@ func (g *LimitedGateway) send(sent call) reply {
 		g.running = append(g.running, func() { o.End(c, r, time.Now()) })
 		return reply{status: http.StatusOK}
 	}
-	r.Charge(cost - sent.saves)
+	r.BillCredits(cost - sent.saves)
 	o.End(c, r, time.Now())
 
 	var body request.Problem

@@ -60,7 +60,7 @@ func (p *Price) NewSearch() *pricing.Search { return pricing.NewSearch(p.sum) }
 // misspelled, in which case it would always count as 0.
 //
 // A field that is missing from only some responses, such as the cached token count, is normal. Responses that contain
-// none of the fields are left to ChargeFor, which has its own warning.
+// none of the fields are left to CostFor, which has its own warning.
 func (p *Price) CheckTerms(r *request.Record, search *pricing.Search, status int) {
 	if !search.IsFound || status >= http.StatusMultipleChoices {
 		return
@@ -75,12 +75,12 @@ func (p *Price) CheckTerms(r *request.Record, search *pricing.Search, status int
 	}
 }
 
-// ChargeFor returns the cost of a response and logs a warning if the API reported it incorrectly.
-func (p *Price) ChargeFor(r *request.Record, seen pricing.Response) pricing.Charge {
+// CostFor returns the cost of a response and logs a warning if the API reported it incorrectly.
+func (p *Price) CostFor(r *request.Record, seen pricing.Response) pricing.Cost {
 	for _, warning := range p.Warnings(seen) {
 		p.warn(r, warning)
 	}
-	return p.Charge(seen)
+	return p.CostOf(seen)
 }
 
 // WarnOfTrailer logs a warning that the API sent the cost header as a trailer.

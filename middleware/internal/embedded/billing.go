@@ -49,7 +49,7 @@ func (g *guardedRequest) end() {
 
 	// Release the reserved quota now, unless the price depends on a response that the error handler has yet to write.
 	if !g.awaitsErrorHandler() {
-		g.charge()
+		g.billCredits()
 	}
 	if !willBeClosed {
 		g.reportWithoutServer()
@@ -67,7 +67,7 @@ func (g *guardedRequest) awaitsErrorHandler() bool { return !g.isAnswered && g.i
 
 func (g *guardedRequest) report() {
 	if g.awaitsErrorHandler() {
-		g.charge()
+		g.billCredits()
 	}
 	g.audit()
 	g.release()
@@ -113,30 +113,30 @@ func (g *guardedRequest) isPriced() bool {
 	return g.wasServed() && g.price != nil && g.record.Caller.Project != uuid.Nil
 }
 
-// charge bills the host's response and releases the request's reservations.
-func (g *guardedRequest) charge() {
+// billCredits bills the host's response and releases the request's reservations.
+func (g *guardedRequest) billCredits() {
 	r, cost, front := g.record, g.cost(), g.pricedInFront()
 	if front == nil || !front.PaysFor(cost.Credits) {
 		r.Stream.Estimate = cost.Estimated
-		r.Charge(cost.Credits)
+		r.BillCredits(cost.Credits)
 		return
 	}
 
 	// The gateway in front bills the response, but the app's own limits must count it too.
 	if fixed := front.FixedCost(); fixed > 0 && g.wasServed() {
-		cost = pricing.Price{Cost: fixed}.Charge(pricing.Response{Status: g.request.Response.StatusCode()})
+		cost = pricing.Price{Cost: fixed}.CostOf(pricing.Response{Status: g.request.Response.StatusCode()})
 	}
 	r.Account.CreditsElsewhere = cost.Credits
-	r.Charge(0)
+	r.BillCredits(0)
 }
 
 // cost returns what the host's response costs at the app's price. The result doesn't change after the first call,
 // because an acknowledgment may have told a gateway about it.
-func (g *guardedRequest) cost() pricing.Charge {
+func (g *guardedRequest) cost() pricing.Cost {
 	if g.isPriced() && !g.isCostKnown {
 		seen := pricing.Response{Status: g.request.Response.StatusCode(), IsHead: g.request.IsHead()}
 		seen.Numbers = g.reportedCost(seen.Status)
-		g.knownCost = g.price.ChargeFor(g.record, seen)
+		g.knownCost = g.price.CostFor(g.record, seen)
 		g.isCostKnown = true
 	}
 	return g.knownCost

@@ -149,7 +149,7 @@ type guardedRequest struct {
 	checked routing.Request      // the host's latest reading of the request that is known to be no stricter
 	body    *checkedBody         // nil unless the gateway watches a streamed request body
 
-	knownCost   pricing.Charge // see the cost method
+	knownCost   pricing.Cost // see the cost method
 	isCostKnown bool
 
 	uploadTime time.Duration // how long buffering the body took; counts as the host's time, as an API's does in the proxy

@@ -78,7 +78,7 @@ func (g *guardedRequest) beginStream() {
 	}
 
 	g.record.Account.KeepPermits()
-	g.charge()
+	g.billCredits()
 	g.audit()
 	g.record.Report()
 	g.closeAfterResponse(s)

@@ -19,7 +19,7 @@ import (
 
 // bill tracks the cost of an exchange.
 type bill struct {
-	charge   pricing.Charge  // cost of the response; zero until it is known
+	cost     pricing.Cost    // cost of the response; zero until it is known
 	search   *pricing.Search // scans a streamed response body for the cost; nil if that isn't needed
 	stalled  time.Duration   // total time spent blocked writing that body to the client
 	isWaived bool            // true if an app behind the gateway has refused the request; see stamp.go
@@ -40,14 +40,14 @@ func (x *exchange) beginBill() {
 	}
 
 	if !p.IsInBody() || x.response.status == http.StatusSwitchingProtocols {
-		x.bill.charge = x.chargeFor(x.numbersInHeaders(), pricing.Complete)
+		x.bill.cost = x.costFor(x.numbersInHeaders(), pricing.Complete)
 		return
 	}
 
 	search := p.NewSearch()
 	if whole, hasArrived := x.bufferedBody(); hasArrived {
 		search.Add(whole)
-		x.bill.charge = x.chargeFor(search.Numbers, pricing.Complete)
+		x.bill.cost = x.costFor(search.Numbers, pricing.Complete)
 		x.checkTerms(search)
 		return
 	}
@@ -110,9 +110,9 @@ func (x *exchange) endBill() int64 {
 		end = pricing.Cancelled
 	}
 
-	x.bill.charge = x.chargeFor(x.bill.search.Numbers, end)
+	x.bill.cost = x.costFor(x.bill.search.Numbers, end)
 	x.noteEstimate()
-	return x.bill.charge.Credits
+	return x.bill.cost.Credits
 }
 
 // whyIncomplete returns why the body ended early. If the cost has to be estimated, this is the reported reason.
@@ -134,7 +134,7 @@ func (x *exchange) whyIncomplete() costrule.Reason {
 
 // noteEstimate marks the record if the cost is an estimate. Call it just before charging the request.
 func (x *exchange) noteEstimate() {
-	if reason := x.bill.charge.Estimated; reason != "" && x.isPriced() {
+	if reason := x.bill.cost.Estimated; reason != "" && x.isPriced() {
 		x.record.MarkEstimated(reason)
 	}
 }
@@ -143,13 +143,13 @@ func (x *exchange) checkTerms(search *pricing.Search) {
 	x.route.price.CheckTerms(x.record, search, x.response.status)
 }
 
-// chargeFor returns the cost of the response and logs a warning if the API reported it incorrectly.
-func (x *exchange) chargeFor(numbers pricing.Numbers, end pricing.End) pricing.Charge {
+// costFor returns the cost of the response and logs a warning if the API reported it incorrectly.
+func (x *exchange) costFor(numbers pricing.Numbers, end pricing.End) pricing.Cost {
 	seen := pricing.Response{
 		Status: x.response.status, IsHead: x.record.Method == http.MethodHead, Numbers: numbers, End: end, Stalled: x.bill.stalled,
 	}
 	if end != pricing.Complete {
 		seen.Cause = x.whyIncomplete()
 	}
-	return x.route.price.ChargeFor(x.record, seen)
+	return x.route.price.CostFor(x.record, seen)
 }

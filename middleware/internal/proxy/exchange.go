@@ -182,7 +182,7 @@ func (x *exchange) run(entry *shares.Entry) error {
 		return nil
 	}
 	if isAbandoned {
-		x.charge()
+		x.billCredits()
 		return errClientLeft
 	}
 
@@ -190,7 +190,7 @@ func (x *exchange) run(entry *shares.Entry) error {
 		return err
 	}
 	if !x.bill.costFollows() {
-		x.charge()
+		x.billCredits()
 	}
 	return nil
 }
@@ -226,15 +226,15 @@ func (x *exchange) roundTrip(entry *shares.Entry) error {
 	return nil
 }
 
-// charge bills the response. Billing can block on the store, so charge first releases the upstream connection and
+// billCredits bills the response. Billing can block on the store, so charge first releases the upstream connection and
 // slots, unless a streaming response still needs them. The exchange stays in Proxy.exchanges, which makes a shutdown
 // wait for billing to finish.
-func (x *exchange) charge() {
+func (x *exchange) billCredits() {
 	if !x.streaming.Load() {
 		x.releaseUpstream()
 	}
 	x.noteEstimate()
-	x.record.Charge(x.bill.charge.Credits)
+	x.record.BillCredits(x.bill.cost.Credits)
 }
 
 // recordOutcome tells the pool whether the upstream instance succeeded or failed. It ignores failures that aren't the

@@ -37,7 +37,7 @@ func (a *Audit) writeForwarded(c *fasthttp.RequestCtx, r *Record) {
 	r.Stream.auditedIn = a.addForwarded(r, destination, e)
 
 	// The charge is now logged. Clear it so that the stream's end event doesn't report it again.
-	r.Account.Charged = 0
+	r.Account.Billed = 0
 	r.Stream.isEstimateLogged = r.Stream.Estimate != ""
 }
 
@@ -64,7 +64,7 @@ func (a *Audit) forwardedEvent(r *Record, path string) audit.Event {
 	e.Upstream = r.Upstream
 	e.Method = humanize.Truncate(r.Method, MaxAuditedName)
 	e.Path = path
-	e.Credits = r.Account.Charged
+	e.Credits = r.Account.Billed
 	e.CostEstimated = r.hasUnloggedEstimate()
 	e.UpstreamMS = milliseconds(r.UpstreamTime)
 	e.QueueMS = milliseconds(r.queueTime)

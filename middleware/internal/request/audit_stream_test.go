@@ -33,7 +33,7 @@ func endStreams(t *testing.T, setting string, count int, like *Record, end strea
 		SetRecord(c, &r)
 
 		a.Write(c, &r)
-		r.Account.Charged = credits
+		r.Account.Billed = credits
 		r.ReportStream(c, &end)
 	}
 

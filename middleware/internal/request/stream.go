@@ -28,7 +28,7 @@ func (r *Record) hasUnloggedEstimate() bool {
 }
 
 // hasUnloggedBill reports whether the request was charged after its last audit line.
-func (r *Record) hasUnloggedBill() bool { return r.Account.Charged > 0 || r.hasUnloggedEstimate() }
+func (r *Record) hasUnloggedBill() bool { return r.Account.Billed > 0 || r.hasUnloggedEstimate() }
 
 // HasPermits reports whether the request counts towards a limit on concurrent requests.
 func (r *Record) HasPermits() bool { return r.Account.HasPermits() }

@@ -12,12 +12,12 @@ import (
 // the response, which may take hours. Subsequent calls do nothing.
 func (r *Record) MarkSent() { r.Account.MarkSent(r.Terms.Cost > 0) }
 
-// Charge adds credits to the project's usage, replacing the cost reserved for the request. The proxy calls it once,
+// BillCredits adds credits to the project's usage, replacing the cost reserved for the request. The proxy calls it once,
 // when the API's response begins, unless the cost is reported in a body that hasn't arrived yet.
 //
 // A request without a project is free. So is a request on a route that reads no credential, even if its fence check
 // identified a project.
-func (r *Record) Charge(credits int64) {
+func (r *Record) BillCredits(credits int64) {
 	if r.Caller.Project == uuid.Nil {
 		credits = 0
 	}

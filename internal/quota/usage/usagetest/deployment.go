@@ -119,7 +119,7 @@ func (d *deployment) serve(length time.Duration) {
 			}
 			r := usage.Request{Time: time.Now(), Project: projects[d.random.IntN(len(projects))], Caller: usage.Caller{Kind: usage.User, ID: "ada"}}
 			if d.oneIn(2) {
-				r.Outcome = usage.Charged
+				r.Outcome = usage.Billed
 				r.Credits = 1 + d.random.Int64N(1e9)
 			}
 			g.Add(r)

@@ -40,7 +40,7 @@ func (f *following) serve(length time.Duration) {
 			}
 
 			if f.oneIn(2) {
-				r.Outcome = usage.Charged
+				r.Outcome = usage.Billed
 				r.Credits = 1 + f.random.Int64N(1e9)
 			}
 			g.Add(r)
