@@ -57,7 +57,7 @@ func retypeAdvice(text string) string {
 
 // unknownLimit reports an unknown key in a mapping of limits.
 func (p *parser) unknownLimit(key, value *yaml.Node, known []string, onRoute bool) {
-	known = slices.Concat(known, limitdef.SuggestedWindows(key.Value))
+	known = slices.Concat(known, limitdef.SuggestedThrottles(key.Value))
 	p.errorf(key.Line, "%s", cmp.Or(limitdef.Mistake(key.Value, onRoute), p.unknownField(key, value, known)))
 }
 
@@ -72,7 +72,7 @@ func (p *parser) unknownField(key, value *yaml.Node, known []string) string {
 	switch blank := blankAdvice(name); {
 	case blank != "":
 		return blank
-	case glued != nil && (slices.Contains(names, glued[1]) || projectWindows[glued[1]] != nil):
+	case glued != nil && (slices.Contains(names, glued[1]) || projectThrottles[glued[1]] != nil):
 		return fmt.Sprintf(missingSpace, glued[1])
 	case afterComma && strings.Trim(name, "0123456789") == "":
 		return "inside braces, a comma starts a new field; write numbers without separators, as in 30000"

@@ -17,7 +17,7 @@ type Explanation struct {
 }
 
 // Explain returns all of a project's limits, as resolved by [Policy.Project]. The fields of [Limits] come first,
-// followed by each configured [Window].
+// followed by each configured [Throttle].
 func (p *Policy) Explain(id uuid.UUID) []Explanation {
 	project := p.orDefault().entry(id)
 	return p.explainLimits(project.Plan, project.Limits)

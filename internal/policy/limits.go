@@ -49,7 +49,7 @@ type Limits struct {
 	// project send a full minute's worth in one burst.
 	Burst int64
 
-	windows windowSet // rate limits for other periods; use [Project.AppendWindows] to include inherited ones
+	throttles throttleSet // rate limits for other periods; use [Project.AppendThrottles] to include inherited ones
 }
 
 var builtIn = Limits{
@@ -80,7 +80,7 @@ func (l *Limits) inherit(from Limits) {
 	l.Burst = cmp.Or(l.Burst, from.Burst)
 }
 
-// limitTable describes how to parse and explain each field of Limits, except for windows. Explanations are in this order.
+// limitTable describes how to parse and explain each field of Limits, except for throttles. Explanations are in this order.
 var limitTable = []limitField{
 	numberField(limitdef.LocksPerMinute, (*parser).limit, func(l *Limits) *int64 { return &l.LocksPerMinute }),
 	numberField("holder_reserve", (*parser).reserve, func(l *Limits) *int64 { return &l.HolderReserve }),
@@ -129,7 +129,7 @@ func wordField[T ~string](name string, parse func(*parser, *yaml.Node) T, field 
 	}
 }
 
-// limits returns parsers for the fields shared by projects, plans and the default section, except for windows.
+// limits returns parsers for the fields shared by projects, plans and the default section, except for throttles.
 func (p *parser) limits(into *Limits) fields {
 	known := make(fields, len(limitTable))
 	for _, field := range limitTable {
@@ -143,7 +143,7 @@ func (l Limits) explain(source string) []Explanation {
 	for _, field := range limitTable {
 		all = append(all, Explanation{field.name, field.format(&l), source})
 	}
-	for _, w := range l.windows.appendTo(nil) {
+	for _, w := range l.throttles.appendTo(nil) {
 		all = append(all, w.explain(source))
 	}
 	return all

@@ -37,7 +37,7 @@ func (p *parser) checkLimits() {
 		all.inherit(p.policy.defaults)
 
 		p.path = section.path
-		project, caller := section.limits(all, p.policy.windowsOfPlan(section.plan))
+		project, caller := section.limits(all, p.policy.throttlesOfPlan(section.plan))
 		p.checkReachable(section, project, costs)
 		p.checkReachable(section, caller, costs)
 		p.checkCallerRates(section, project, caller)
@@ -56,7 +56,7 @@ type sectionLimit struct {
 }
 
 // limits returns the section's effective per-project and per-caller limits.
-func (section limitSection) limits(all Limits, inherited []Window) (project, caller []sectionLimit) {
+func (section limitSection) limits(all Limits, inherited []Throttle) (project, caller []sectionLimit) {
 	add := func(field string, limit int64, isOwn bool) {
 		switch {
 		case limit == 0:
@@ -75,7 +75,7 @@ func (section limitSection) limits(all Limits, inherited []Window) (project, cal
 	add(limitdef.CallerPerMinute, all.CallerRequestsPerMinute, section.own.CallerRequestsPerMinute > 0)
 	add(limitdef.CallerPerDay, all.CallerRequestsPerDay, section.own.CallerRequestsPerDay > 0)
 
-	own := section.own.windows.appendTo(nil)
+	own := section.own.throttles.appendTo(nil)
 	for _, w := range appendMerged(nil, own, inherited) {
 		add(w.Field(), w.Limit, slices.Contains(own, w))
 	}

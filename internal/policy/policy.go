@@ -49,9 +49,9 @@ type Policy struct {
 
 	remembered *Remembered // nil unless a gateway has loaded the policy
 
-	defaultWindows []Window            // windows in the default section, excluding unlimited ones
-	planWindows    map[string][]Window // effective windows of each plan that sets any, including inherited ones but not unlimited ones
-	scopes         []*scope            // routes and groups that have limits, in route order
+	defaultThrottles []Throttle            // throttles in the default section, excluding unlimited ones
+	planThrottles    map[string][]Throttle // effective throttles of each plan that sets any, including inherited ones but not unlimited ones
+	scopes           []*scope              // routes and groups that have limits, in route order
 
 	blockedIPs      *IPList
 	responseHeaders []fixedHeader
@@ -89,10 +89,10 @@ type Project struct {
 	AllowedIPs        *IPList // addresses allowed to use its service-role credentials; nil means any
 	HasOnlyAllowedIPs bool    // true if allowed_ips is the only field in the project's file entry
 
-	planWindows  []Window      // windows inherited from the plan and the default section
-	revokedKeys  []string      // sorted IDs of the keys revoked in the file
-	registration *Registration // nil if it was never registered
-	remembered   []uint64      // sorted digests of its Remembered keys
+	planThrottles []Throttle    // throttles inherited from the plan and the default section
+	revokedKeys   []string      // sorted IDs of the keys revoked in the file
+	registration  *Registration // nil if it was never registered
+	remembered    []uint64      // sorted digests of its Remembered keys
 }
 
 // Listed reports whether the project is in the file's projects section or in the registry.
@@ -117,7 +117,7 @@ func (p *Policy) Project(id uuid.UUID) Project {
 	}
 	project.inherit(p.defaults)
 	project.inherit(builtIn)
-	project.planWindows = p.windowsOfPlan(project.Plan)
+	project.planThrottles = p.throttlesOfPlan(project.Plan)
 	project.HolderReserve = max(0, project.HolderReserve)
 	return project
 }

@@ -116,7 +116,7 @@ plans:
 		route := routeAt(p, c.prefix)
 		limit, from := route.RequestsPerMinute(c.plan)
 		got := fmt.Sprintf("%d at %s", limit, from)
-		for _, w := range (&Project{Plan: c.plan}).AppendWindows(nil, route) {
+		for _, w := range (&Project{Plan: c.plan}).AppendThrottles(nil, route) {
 			got += fmt.Sprintf(", %d at %s", w.Limit, w.Scope())
 		}
 

@@ -14,19 +14,19 @@ type scope struct {
 	byPlan map[string]scopeLimits // limits for each plan that sets or inherits any; "" is the default section
 	above  *scope                 // the nearest enclosing plain route that has limits; nil for a group
 
-	hasWindows bool     // true if any plan has a window to enforce
-	counters   []string // see [Route.Counters]
+	hasThrottles bool     // true if any plan has a throttle to enforce
+	counters     []string // see [Route.Counters]
 }
 
 // scopeLimits holds a scope's limits for one plan.
 type scopeLimits struct {
-	own []Window // limits set by the plan itself, sorted
+	own []Throttle // limits set by the plan itself, sorted
 
 	// Effective limits, including those inherited from the default section and from enclosing routes. An inherited
-	// window keeps its scope, so both routes use the same counter.
-	effective []Window // all of them, sorted
-	perMinute Window   // a route's requests_per_minute; zero if it has none
-	counted   []Window // all other limits, excluding any set to "unlimited"
+	// throttle keeps its scope, so both routes use the same counter.
+	effective []Throttle // all of them, sorted
+	perMinute Throttle   // a route's requests_per_minute; zero if it has none
+	counted   []Throttle // all other limits, excluding any set to "unlimited"
 }
 
 func (s *scope) on(plan string) scopeLimits {
@@ -37,7 +37,7 @@ func (s *scope) on(plan string) scopeLimits {
 }
 
 // all returns the plan's limits merged with the defaults.
-func (s *scope) all(plan string) []Window {
+func (s *scope) all(plan string) []Throttle {
 	return appendMerged(nil, s.byPlan[plan].own, s.byPlan[""].own)
 }
 
@@ -57,10 +57,10 @@ func (s *scope) inherit(above *scope) {
 		limits.setEffective(appendMerged(nil, s.all(plan), inherited))
 		s.byPlan[plan] = limits
 
-		isReplaced := func(w Window) bool { return w.restricts() && !slices.Contains(limits.effective, w) }
+		isReplaced := func(w Throttle) bool { return w.restricts() && !slices.Contains(limits.effective, w) }
 		replaces = replaces || slices.ContainsFunc(inherited, isReplaced)
-		restricts = restricts || slices.ContainsFunc(limits.effective, Window.restricts)
-		s.hasWindows = s.hasWindows || len(limits.counted) > 0
+		restricts = restricts || slices.ContainsFunc(limits.effective, Throttle.restricts)
+		s.hasThrottles = s.hasThrottles || len(limits.counted) > 0
 	}
 
 	if restricts {
@@ -71,9 +71,9 @@ func (s *scope) inherit(above *scope) {
 	}
 }
 
-func (l *scopeLimits) setEffective(windows []Window) {
-	l.effective = windows
-	for _, w := range windows {
+func (l *scopeLimits) setEffective(throttles []Throttle) {
+	l.effective = throttles
+	for _, w := range throttles {
 		switch {
 		case w.isRouteMinute():
 			l.perMinute = w
@@ -83,11 +83,11 @@ func (l *scopeLimits) setEffective(windows []Window) {
 	}
 }
 
-func (w Window) restricts() bool { return !w.isLifted() }
+func (w Throttle) restricts() bool { return !w.isLifted() }
 
-// isRouteMinute reports whether w is a route's requests_per_minute. This limit is parsed and inherited like a window,
+// isRouteMinute reports whether w is a route's requests_per_minute. This limit is parsed and inherited like a throttle,
 // but it's counted differently, because it has its own stored format: see ratelimit.AsCaller.
-func (w Window) isRouteMinute() bool {
+func (w Throttle) isRouteMinute() bool {
 	return w.AuditName() == limitdef.RoutePerMinute && !w.IsOfGroup()
 }
 
@@ -133,8 +133,8 @@ func (s *scope) find(name string) *scope {
 	return s
 }
 
-func (r *Route) hasWindows() bool {
-	return slices.ContainsFunc(r.scopes, func(s *scope) bool { return s.hasWindows })
+func (r *Route) hasThrottles() bool {
+	return slices.ContainsFunc(r.scopes, func(s *scope) bool { return s.hasThrottles })
 }
 
 // Counters returns the prefixes of the routes whose limits all apply to r's requests, on every plan. It ignores groups.
@@ -158,7 +158,7 @@ func (r *Route) UnmentionedLimit(other *Route) (field, plan string) {
 	own, wanted := r.ownScope(), other.ownScope()
 	for _, plan := range slices.Sorted(maps.Keys(wanted.byPlan)) {
 		for _, w := range wanted.byPlan[plan].own {
-			if _, isSet := slices.BinarySearchFunc(own.all(plan), w, compareWindows); w.restricts() && !isSet {
+			if _, isSet := slices.BinarySearchFunc(own.all(plan), w, compareThrottles); w.restricts() && !isSet {
 				return w.Field(), plan
 			}
 		}
@@ -204,7 +204,7 @@ func (r *Route) ExplainLimits(plan string) (limits []RouteExplanation) {
 	return limits
 }
 
-func (s *scope) explain(w Window, plan string) RouteExplanation {
+func (s *scope) explain(w Throttle, plan string) RouteExplanation {
 	source := "default"
 	if plan != "" && slices.Contains(s.byPlan[plan].own, w) {
 		source = limitdef.SourcePlan(plan)
@@ -212,6 +212,6 @@ func (s *scope) explain(w Window, plan string) RouteExplanation {
 	return RouteExplanation{w.explain(source), s.name}
 }
 
-func (w Window) explain(source string) Explanation {
+func (w Throttle) explain(source string) Explanation {
 	return Explanation{w.Field(), strconv.FormatInt(w.Limit, 10), source}
 }

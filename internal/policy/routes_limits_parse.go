@@ -48,10 +48,10 @@ func (p *parser) group(n *yaml.Node) string {
 
 // routeLimit is an entry in the routes field of a plan or the default section.
 type routeLimit struct {
-	where   location
-	plan    string // empty for the default section
-	scope   string // route prefix or group name
-	windows []Window
+	where     location
+	plan      string // empty for the default section
+	scope     string // route prefix or group name
+	throttles []Throttle
 }
 
 // limitedRoutes parses the routes field of a plan, or of the default section if plan is empty.
@@ -60,16 +60,16 @@ func (p *parser) limitedRoutes(n *yaml.Node, plan string) {
 	p.mapping(n, func(key, value *yaml.Node) {
 		before := p.errs.count
 		limit := routeLimit{where: p.at(key.Line), plan: plan, scope: p.scopeName(key)}
-		limit.windows = p.scopeWindows(value, limit.scope)
+		limit.throttles = p.scopeThrottles(value, limit.scope)
 
 		switch line, isDuplicate := lines[limit.scope]; {
 		case p.errs.count > before:
 		case isDuplicate:
 			p.errorf(key.Line, "duplicate of line %d; merge the two into one", line)
-		case len(limit.windows) == 0:
+		case len(limit.throttles) == 0:
 			p.errorf(key.Line, "has no limit; add one, as in {requests_per_minute: 5}")
-		case len(slices.DeleteFunc(slices.Clone(limit.windows), Window.isRouteMinute)) > maxOwnWindows:
-			p.errorf(key.Line, tooManyWindows, maxOwnWindows)
+		case len(slices.DeleteFunc(slices.Clone(limit.throttles), Throttle.isRouteMinute)) > maxOwnThrottles:
+			p.errorf(key.Line, tooManyThrottles, maxOwnThrottles)
 		default:
 			lines[limit.scope] = key.Line
 			p.routeLimits = append(p.routeLimits, limit)
@@ -89,13 +89,13 @@ func (p *parser) scopeName(key *yaml.Node) string {
 }
 
 // suggestedRouteLimits lists the fields that error messages suggest for a route or group, in addition to
-// limitdef.SuggestedWindows.
+// limitdef.SuggestedThrottles.
 var suggestedRouteLimits = []string{
 	limitdef.RequestsPerMinute, limitdef.RequestsPerDay, limitdef.CreditsPerDay, limitdef.CallerPerMinute, limitdef.CallerPerDay,
 }
 
-// scopeWindows parses the limits of a route or group and returns them sorted.
-func (p *parser) scopeWindows(n *yaml.Node, scope string) (windows []Window) {
+// scopeThrottles parses the limits of a route or group and returns them sorted.
+func (p *parser) scopeThrottles(n *yaml.Node, scope string) (throttles []Throttle) {
 	p.mapping(n, func(key, value *yaml.Node) {
 		limit := limitdef.OnRoute(key.Value)
 		if limit.Name == "" {
@@ -103,9 +103,9 @@ func (p *parser) scopeWindows(n *yaml.Node, scope string) (windows []Window) {
 			return
 		}
 
-		kind := newWindowKind(limit, scope)
-		w := Window{p.number(value, kind.Highest()), kind}
-		windows = append(windows, w)
+		kind := newThrottleKind(limit, scope)
+		w := Throttle{p.number(value, kind.Highest()), kind}
+		throttles = append(throttles, w)
 
 		if w.isRouteMinute() {
 			p.recordField(w.Field(), key.Line)
@@ -114,8 +114,8 @@ func (p *parser) scopeWindows(n *yaml.Node, scope string) (windows []Window) {
 		}
 	})
 
-	slices.SortFunc(windows, compareWindows)
-	return windows
+	slices.SortFunc(throttles, compareThrottles)
+	return throttles
 }
 
 // limitRoutes attaches its own, inherited and group limits to each route.
@@ -204,7 +204,7 @@ func (p *parser) limitedScopes(plain plainRoutes) map[string]*scope {
 		if scopes[limit.scope] == nil {
 			scopes[limit.scope] = &scope{name: limit.scope, byPlan: map[string]scopeLimits{}}
 		}
-		scopes[limit.scope].byPlan[limit.plan] = scopeLimits{own: limit.windows}
+		scopes[limit.scope].byPlan[limit.plan] = scopeLimits{own: limit.throttles}
 	}
 	return scopes
 }
@@ -230,10 +230,10 @@ func (p *parser) scopesWithCost(plain plainRoutes) map[string]bool {
 
 // checkFreeScope warns about a credit limit on a route or group whose requests cost nothing.
 func (p *parser) checkFreeScope(limit routeLimit) {
-	bucket := slices.IndexFunc(limit.windows, func(w Window) bool { return w.InCredits() && !w.isLifted() })
+	bucket := slices.IndexFunc(limit.throttles, func(w Throttle) bool { return w.InCredits() && !w.isLifted() })
 	if bucket >= 0 {
 		p.warnings.add(limit.where, "%s has no effect, because these requests use no credits; give their route a cost above 0, "+
-			"or limit requests instead", limit.windows[bucket].Field())
+			"or limit requests instead", limit.throttles[bucket].Field())
 	}
 }
 

@@ -40,7 +40,7 @@ func (p *Policy) Warning(line int, field, text string) string {
 }
 
 // Sets reports whether the named field, such as requests_per_minute, is set anywhere in the file or as a limit on any
-// registered project. For a [Window], pass its AuditName. The field name would be ambiguous, because requests_per_day
+// registered project. For a [Throttle], pass its AuditName. The field name would be ambiguous, because requests_per_day
 // can be either a route's limit or a project's quota.
 func (p *Policy) Sets(field string) bool {
 	p = p.orDefault()

@@ -46,7 +46,7 @@ func countsLocally(p *policy.Policy) bool {
 	return slices.ContainsFunc(projects, func(id uuid.UUID) bool {
 		project := p.Project(id)
 		isLimited := project.RequestsPerMinute > 0 || project.CallerRequestsPerMinute > 0 || project.CallerRequestsPerDay > 0
-		hasFixedWindow := slices.ContainsFunc(project.AppendWindows(nil, nil), func(w policy.Window) bool {
+		hasFixedWindow := slices.ContainsFunc(project.AppendThrottles(nil, nil), func(w policy.Throttle) bool {
 			return !limitdef.Of(w.Field()).IsLevel()
 		})
 		limitsKeys := project.HasKeyWith(limitdef.RequestsPerMinute)

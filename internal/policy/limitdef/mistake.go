@@ -48,10 +48,10 @@ func Mistake(field string, onRoute bool) string {
 	return periodMistake(typed)
 }
 
-// SuggestedWindows returns the names of Window limits to suggest for an unknown field. There are too many to list them
+// SuggestedThrottles returns the names of Throttle limits to suggest for an unknown field. There are too many to list them
 // all. It returns the names without a number, like requests_per_hour, and those with the same period as the unknown
 // field.
-func SuggestedWindows(unknown string) (fields []string) {
+func SuggestedThrottles(unknown string) (fields []string) {
 	_, typed, _ := strings.Cut(unknown, "_per_")
 	candidates := []string{Concurrent}
 	for _, period := range []string{"second", "minute", "hour", "day", typed} {
@@ -60,7 +60,7 @@ func SuggestedWindows(unknown string) (fields []string) {
 
 	for _, candidate := range candidates {
 		for _, field := range []string{candidate, callerPrefix + candidate} {
-			if Of(field).Kind == Window && !slices.Contains(fields, field) {
+			if Of(field).Kind == Throttle && !slices.Contains(fields, field) {
 				fields = append(fields, field)
 			}
 		}

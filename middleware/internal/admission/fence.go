@@ -40,7 +40,7 @@ func (a *Admission) CheckFence(c *fasthttp.RequestCtx, r *request.Record) (err e
 		if caller, err = a.Authenticate(c); err != nil {
 			return err
 		}
-		r.Terms.Windows = windowsOf(&caller, nil)
+		r.Terms.Throttles = throttlesOf(&caller, nil)
 	}
 	if err := PermitLocks(caller); err != nil {
 		return err

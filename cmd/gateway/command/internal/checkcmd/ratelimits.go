@@ -88,7 +88,7 @@ func noteUnsharedLimits(out io.Writer, p *policy.Policy) {
 
 // skippedCallerWarnings returns a warning for each limit that isn't enforced for new callers while Redis is low on memory.
 func skippedCallerWarnings(p *policy.Policy) (warnings []string) {
-	for _, field := range append(p.WindowFields(), limitdef.CallerPerDay) {
+	for _, field := range append(p.ThrottleFields(), limitdef.CallerPerDay) {
 		if limit := limitdef.Of(field); limit.Owner == limitdef.Caller && limit.Unit != limitdef.Permits && p.Sets(field) {
 			warnings = append(warnings, ratestore.Setting+": this Redis uses over 85% of its maxmemory, so "+field+
 				" doesn't apply to new callers; raise maxmemory, or use a Redis that isn't kept full as a cache")

@@ -20,7 +20,7 @@ var patternNames = map[string]string{"^x-": "x-…", periodPattern(): "[caller_]
 func periodPattern() string {
 	numbered := regexp.MustCompile(`^requests_per_(\d+)([smh])$`)
 	byUnit := map[string][]string{}
-	for _, field := range limitdef.Names(limitdef.Limit.IsProjectWindow) {
+	for _, field := range limitdef.Names(limitdef.Limit.IsProjectThrottle) {
 		if match := numbered.FindStringSubmatch(field); match != nil {
 			number, unit := match[1], match[2]
 			byUnit[unit] = append(byUnit[unit], number)

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-const windowsPolicy = `
+const throttlesPolicy = `
 routes:
   /:           {auth: required}
   /search:     {auth: required, limit_groups: heavy}
@@ -37,7 +37,7 @@ func routeAt(p *Policy, prefix string) *Route {
 	return nil
 }
 
-func TestWindows_AreInheritedIndividually(t *testing.T) {
+func TestThrottles_AreInheritedIndividually(t *testing.T) {
 	const standard = "requests-second=1 caller-10s=3 requests-hour=2"
 	const pro = "requests-second=1 requests-hour=20"
 
@@ -49,11 +49,11 @@ func TestWindows_AreInheritedIndividually(t *testing.T) {
 		{"{plan: pro}", "/search/all", pro + " route-caller-15m=50 group-heavy-minute=7 group-heavy-caller-day=80"},
 		{"{plan: pro, requests_per_2h: 9, requests_per_second: 1000000000, caller_requests_per_10s: 8}", "/", "caller-10s=8 requests-hour=20 requests-2h=9"},
 	} {
-		p := parse(t, inProject(c.entry)+windowsPolicy)
+		p := parse(t, inProject(c.entry)+throttlesPolicy)
 		project := p.Project(billing)
 
 		var got []string
-		for _, w := range project.AppendWindows(nil, routeAt(p, c.route)) {
+		for _, w := range project.AppendThrottles(nil, routeAt(p, c.route)) {
 			got = append(got, fmt.Sprintf("%s=%d", w.HeaderName(), w.Limit))
 		}
 		if strings.Join(got, " ") != c.want {
@@ -62,37 +62,37 @@ func TestWindows_AreInheritedIndividually(t *testing.T) {
 	}
 }
 
-func TestWindows_DoNotAffectPerMinuteRouteLimitsOrQuotas(t *testing.T) {
-	p := parse(t, windowsPolicy)
+func TestThrottles_DoNotAffectPerMinuteRouteLimitsOrQuotas(t *testing.T) {
+	p := parse(t, throttlesPolicy)
 
 	for prefix, want := range map[string]int64{"/search": 4, "/export": 0} {
 		if got, _ := routeAt(p, prefix).RequestsPerMinute("pro"); got != want {
 			t.Errorf("RequestsPerMinute of %s is %d, want %d", prefix, got, want)
 		}
 	}
-	if p.Sets("requests_per_day") || !slices.Contains(p.WindowFields(), "route_requests_per_day") {
-		t.Errorf("a route's requests_per_day counts as a quota, or is missing among the windows %s", p.WindowFields())
+	if p.Sets("requests_per_day") || !slices.Contains(p.ThrottleFields(), "route_requests_per_day") {
+		t.Errorf("a route's requests_per_day counts as a quota, or is missing among the windows %s", p.ThrottleFields())
 	}
 }
 
-// maxWindows is the maximum number of windows that can apply to one request.
-const maxWindows = maxSharedWindows + maxOwnWindows
+// maxThrottles is the maximum number of throttles that can apply to one request.
+const maxThrottles = maxSharedThrottles + maxOwnThrottles
 
-func TestWindows_AreFoundWithoutAllocating(t *testing.T) {
-	p := parse(t, inProject("{plan: pro, requests_per_2h: 9}")+windowsPolicy)
+func TestThrottles_AreFoundWithoutAllocating(t *testing.T) {
+	p := parse(t, inProject("{plan: pro, requests_per_2h: 9}")+throttlesPolicy)
 	route := routeAt(p, "/search")
 
 	allocations := testing.AllocsPerRun(10, func() {
-		var buffer [maxWindows]Window
+		var buffer [maxThrottles]Throttle
 		project := p.Project(billing)
-		project.AppendWindows(buffer[:0], route)
+		project.AppendThrottles(buffer[:0], route)
 	})
 	if allocations > 0 {
 		t.Errorf("finding a request's windows takes %v allocations, want 0", allocations)
 	}
 }
 
-func TestWindows_KeepLimitsComparable(t *testing.T) {
+func TestThrottles_KeepLimitsComparable(t *testing.T) {
 	limits := func(fields string) Limits { return parse(t, inProject(fields)+allowUnlisted).Project(billing).Limits }
 	one := limits("{requests_per_hour: 9, requests_per_10s: 1}")
 
@@ -104,7 +104,7 @@ func TestWindows_KeepLimitsComparable(t *testing.T) {
 	}
 }
 
-func TestWindows_ErrorsSuggestAFix(t *testing.T) {
+func TestThrottles_ErrorsSuggestAFix(t *testing.T) {
 	const limited = "routes: {/a: {limit_groups: heavy}}\ndefault:\n  routes: "
 	wantErrors(t, map[string]string{
 		"default: {requests_per_60m: 5}":           "1: write requests_per_hour",
@@ -142,22 +142,22 @@ func TestWindows_ErrorsSuggestAFix(t *testing.T) {
 	})
 }
 
-// someWindows returns n distinct rate limit fields, each with the given prefix.
-func someWindows(prefix string, n int) (fields string) {
+// someThrottles returns n distinct rate limit fields, each with the given prefix.
+func someThrottles(prefix string, n int) (fields string) {
 	for _, seconds := range []int{2, 3, 4, 5, 6, 8, 9, 10, 12}[:n] {
 		fields += fmt.Sprintf("%srequests_per_%ds: 5, ", prefix, seconds)
 	}
 	return fields
 }
 
-func TestWindows_AreLimitedInNumber(t *testing.T) {
+func TestThrottles_AreLimitedInNumber(t *testing.T) {
 	spread := func(inDefault, inPlan, onRoute, inGroup int) string {
 		return fmt.Sprintf("routes: {/a: {limit_groups: g}}\ndefault: {%s routes: {g: {%s}}}\nplans: {pro: {%s routes: {/a: {%s requests_per_minute: 5}}}}\n",
-			someWindows("", inDefault), someWindows("", inGroup), someWindows("caller_", inPlan), someWindows("", onRoute))
+			someThrottles("", inDefault), someThrottles("", inGroup), someThrottles("caller_", inPlan), someThrottles("", onRoute))
 	}
 
 	wantErrors(t, map[string]string{
-		inProject("{" + someWindows("", 9) + "}"): "3: at most 8",
+		inProject("{" + someThrottles("", 9) + "}"): "3: at most 8",
 
 		spread(9, 0, 0, 1): "2: at most 8",
 		spread(0, 0, 9, 1): "3: at most 8",
@@ -166,14 +166,14 @@ func TestWindows_AreLimitedInNumber(t *testing.T) {
 		spread(3, 3, 3, 4): `1: and plan "pro", it has 13`,
 	})
 
-	fullest := parse(t, spread(0, 2, 8, 2)+inProject("{plan: pro, "+someWindows("", 8)+"}")+allowUnlisted)
+	fullest := parse(t, spread(0, 2, 8, 2)+inProject("{plan: pro, "+someThrottles("", 8)+"}")+allowUnlisted)
 	project := fullest.Project(billing)
-	if got := len(project.AppendWindows(nil, routeAt(fullest, "/a"))); got != maxWindows {
-		t.Errorf("largest valid policy: got %d windows for one request, want %d", got, maxWindows)
+	if got := len(project.AppendThrottles(nil, routeAt(fullest, "/a"))); got != maxThrottles {
+		t.Errorf("largest valid policy: got %d windows for one request, want %d", got, maxThrottles)
 	}
 }
 
-func TestWindows_AreDetectedInDefaultsRoutesGroupsAndProjects(t *testing.T) {
+func TestThrottles_AreDetectedInDefaultsRoutesGroupsAndProjects(t *testing.T) {
 	for text, want := range map[string]bool{
 		"default: {requests_per_minute: 5, routes: {/a: {requests_per_minute: 5}}}": false,
 
@@ -184,13 +184,13 @@ func TestWindows_AreDetectedInDefaultsRoutesGroupsAndProjects(t *testing.T) {
 	} {
 		p := parse(t, "routes: {/b: {limit_groups: g}, /a: {limit_groups: g}}\n"+text+allowUnlisted)
 		project := p.Project(billing)
-		if got := project.HasWindows(routeAt(p, "/a")); got != want || (len(p.WindowFields()) > 0) != want {
-			t.Errorf("%q: HasWindows is %t and WindowFields is %s, want %t", text, got, p.WindowFields(), want)
+		if got := project.HasThrottles(routeAt(p, "/a")); got != want || (len(p.ThrottleFields()) > 0) != want {
+			t.Errorf("%q: HasWindows is %t and WindowFields is %s, want %t", text, got, p.ThrottleFields(), want)
 		}
 	}
 }
 
-func TestWindows_Warnings(t *testing.T) {
+func TestThrottles_Warnings(t *testing.T) {
 	wantWarnings(t, map[string]string{
 		"routes: {/a: {limit_groups: heavy},\n /b: {limit_groups: heavy}}": "1: the group heavy has no limit",
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestWindows_CreditAndConcurrencyLimitsOverrideOnlySameField(t *testing.T) {
+func TestThrottles_CreditAndConcurrencyLimitsOverrideOnlySameField(t *testing.T) {
 	const text = `
 routes:
   /tts: {cost: 10, limit_groups: speech}
@@ -33,7 +33,7 @@ plans:
 		project := p.Project(billing)
 
 		var got []string
-		for _, w := range project.AppendWindows(nil, routeAt(p, "/tts")) {
+		for _, w := range project.AppendThrottles(nil, routeAt(p, "/tts")) {
 			got = append(got, fmt.Sprintf("%s=%d", w.HeaderName(), w.Limit))
 		}
 		if strings.Join(got, " ") != want {
@@ -42,7 +42,7 @@ plans:
 	}
 }
 
-func TestWindows_CreditAndConcurrencyErrorsSuggestAFix(t *testing.T) {
+func TestThrottles_CreditAndConcurrencyErrorsSuggestAFix(t *testing.T) {
 	wantErrors(t, map[string]string{
 		"default: {credits_per_60s: 5}":          "1: write credits_per_minute",
 		"default: {caller_credits_per_7m: 5}":    "1: use caller_credits_per_6m or caller_credits_per_8m",
@@ -53,11 +53,11 @@ func TestWindows_CreditAndConcurrencyErrorsSuggestAFix(t *testing.T) {
 		"default: {concurrent_requests: 0}":      "1: from 1 to 1000000000,",
 		"routes: {/a: {concurrent_requests: 5}}": "1: limits go under routes in a plan or in default",
 
-		"default: {" + someWindows("", 7) + "concurrent_requests: 1, credits_per_hour: 1}": "1: at most 8",
+		"default: {" + someThrottles("", 7) + "concurrent_requests: 1, credits_per_hour: 1}": "1: at most 8",
 	})
 }
 
-func TestWindows_CreditAndConcurrencyWarnings(t *testing.T) {
+func TestThrottles_CreditAndConcurrencyWarnings(t *testing.T) {
 	const costly = "routes: {/: {cost: 5}, /free: {cost: 0}}\n"
 	wantWarnings(t, map[string]string{
 		"default: {concurrent_requests: 2, caller_concurrent_requests: 2}": "1: make it lower than concurrent_requests (2)",
@@ -79,7 +79,7 @@ func TestWindows_CreditAndConcurrencyWarnings(t *testing.T) {
 	})
 }
 
-func TestWindows_CreditLimitOnAGroupNeedsOneRouteWithACost(t *testing.T) {
+func TestThrottles_CreditLimitOnAGroupNeedsOneRouteWithACost(t *testing.T) {
 	const limit = "\ndefault: {routes: {search: {credits_per_hour: 5}}}"
 	wantWarnings(t, map[string]string{
 		"routes: {/a: {cost: 5, limit_groups: search}, /b: {cost: 0, limit_groups: search}}" + limit: "",
