@@ -142,7 +142,7 @@ func checkRaw(r *http.Response, body []byte) error {
 	if r.StatusCode == http.StatusContinue {
 		return nil
 	}
-	var p harness.Problem
+	var p harness.ErrorBody
 	switch {
 	case r.StatusCode >= http.StatusInternalServerError:
 		return fmt.Errorf("%d %s", r.StatusCode, body)

@@ -22,7 +22,7 @@ import (
 func wantUnavailable(t *testing.T, o *fixture.Outage, r harness.Request, outcome string) {
 	t.Helper()
 	got := o.Do(r).Want(http.StatusServiceUnavailable, "lock_service_unavailable").Uncounted()
-	if got.Problem().Outcome != outcome {
+	if got.ErrorBody().Outcome != outcome {
 		t.Errorf("request while Redis is unavailable: got %v, want outcome %s", got, outcome)
 	}
 	o.WantAdmin("/healthz", http.StatusOK, "")
@@ -86,7 +86,7 @@ func TestRedis_SlowReply(t *testing.T) {
 	c := harness.Start(t, harness.Settings{"GATEWAY_STORE": proxy.URL()}).Client(t, uuid.New())
 	c.Read("key").Free()
 	proxy.DelayReply("granted", 5*time.Second+100*time.Millisecond)
-	if r := c.Acquire("key", uuid.New(), 5).Want(http.StatusServiceUnavailable, "lock_service_unavailable"); r.Problem().Outcome != "unknown" {
+	if r := c.Acquire("key", uuid.New(), 5).Want(http.StatusServiceUnavailable, "lock_service_unavailable"); r.ErrorBody().Outcome != "unknown" {
 		t.Errorf("acquire with a delayed reply: got %v, want outcome unknown", r)
 	}
 }

@@ -61,7 +61,7 @@ func wantRegistryDown(t *testing.T, f *fixture.RegistryFleet) {
 	unknownKey := issuedkey.New(issuedkey.ServicePrefix)
 	f.Gateways[1].ClientWith(t, unknownKey).Read("report").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
 	refused := f.ManagerAt(f.Gateways[0]).Do(fixture.PutProject(uuid.New(), "during-the-outage"))
-	if refused.Want(http.StatusServiceUnavailable, "lock_service_unavailable").Problem().Outcome != "not_applied" {
+	if refused.Want(http.StatusServiceUnavailable, "lock_service_unavailable").ErrorBody().Outcome != "not_applied" {
 		t.Errorf("creating a project during the outage: got %v, want outcome not_applied", refused)
 	}
 }

@@ -117,7 +117,7 @@ func testSoleGatewayServesLocks(t *testing.T, g *slowGateway) {
 	c := g.Client(t, project)
 	before := g.forwarded.Load()
 	refused := c.Do(harness.Get("/"))
-	if p := refused.Problem(); p.Code != "shutting_down" || p.Outcome != "not_applied" || g.forwarded.Load() > before {
+	if p := refused.ErrorBody(); p.Code != "shutting_down" || p.Outcome != "not_applied" || g.forwarded.Load() > before {
 		t.Errorf("new request while draining: got %v with %d forwarded; want shutting_down and not_applied with none forwarded", refused, g.forwarded.Load()-before)
 	}
 	c.Renew("held", token, 600).Granted(http.StatusOK)

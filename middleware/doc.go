@@ -13,6 +13,6 @@
 // In an app, embedded takes the place of the listener and the proxy. It passes lock requests to lockapi, and asks
 // admission about requests for the app's own handlers. The rules that it shares with the proxy are in apicall.
 //
-// Every step adds what it learns to the request's Record and returns errors as Problems. Package request defines
+// Every step adds what it learns to the request's Record and returns errors as ErrorResponses. Package request defines
 // both, and also writes the audit lines.
 package middleware

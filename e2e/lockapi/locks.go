@@ -33,7 +33,7 @@ func testLeaseLifecycle(t *testing.T, g *harness.Gateway) {
 	first := c.Acquire("key", owner, 60).Granted(201)
 
 	held := c.Acquire("key", other, 60).Want(409, "lock_held")
-	if available := held.Problem().AvailableAt; !available.Equal(first.ExpiresAt.Add(time.Second)) || held.Number("Retry-After") < 1 {
+	if available := held.ErrorBody().AvailableAt; !available.Equal(first.ExpiresAt.Add(time.Second)) || held.Number("Retry-After") < 1 {
 		t.Errorf("%v with Retry-After %s, for the lease %+v", held, held.Header.Get("Retry-After"), first)
 	}
 	c.Renew("key", other, 60).Want(409, lost)

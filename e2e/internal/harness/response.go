@@ -39,7 +39,7 @@ func (r Response) Want(status int, code string) Response {
 
 // Check is like Want, but returns an error instead of failing the test. That makes it safe to call from any goroutine.
 func (r Response) Check(status int, code string) error {
-	p := r.Problem()
+	p := r.ErrorBody()
 	switch {
 	case r.Status != status || p.Code != code:
 		return fmt.Errorf("%v, want %d %s", r, status, code)
@@ -71,16 +71,16 @@ func (r Response) Number(name string) int {
 	return int(n)
 }
 
-// Problem is the body of an error response.
-type Problem struct {
+// ErrorBody is the body of an error response.
+type ErrorBody struct {
 	Error       string    `json:"error"`
 	Code        string    `json:"code"`
 	AvailableAt time.Time `json:"available_at"`
 	Outcome     string    `json:"outcome"`
 }
 
-// Problem returns the error in the body, or the zero value for a successful response.
-func (r Response) Problem() (p Problem) {
+// ErrorBody returns the error in the body, or the zero value for a successful response.
+func (r Response) ErrorBody() (p ErrorBody) {
 	_ = json.Unmarshal([]byte(r.Body), &p) // successful responses have no error body
 	return p
 }
@@ -89,7 +89,7 @@ func (r Response) Problem() (p Problem) {
 func (r Response) Mentions(words ...string) Response {
 	r.t.Helper()
 	for _, word := range words {
-		if !strings.Contains(r.Problem().Error, word) {
+		if !strings.Contains(r.ErrorBody().Error, word) {
 			r.t.Fatalf("%v doesn't mention %q", r, word)
 		}
 	}

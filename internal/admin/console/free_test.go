@@ -19,7 +19,7 @@ func TestFree_ConfirmsALeaseThatWasAlreadyFreed(t *testing.T) {
 	f.log(audit.Event{RequestID: first, Time: time.Now(), Operation: "force_release", LockKey: "report", Status: 204, FencingToken: 7, KeyID: "key_1"})
 	f.acquire("report", "cron-2")
 	page := lockPath(f.project, "report")
-	changed := &middleware.Problem{Status: http.StatusPreconditionFailed, Code: protocol.CodeLockChanged}
+	changed := &middleware.ErrorResponse{Status: http.StatusPreconditionFailed, Code: protocol.CodeLockChanged}
 
 	for _, c := range []struct {
 		name, fence  string
@@ -28,7 +28,7 @@ func TestFree_ConfirmsALeaseThatWasAlreadyFreed(t *testing.T) {
 	}{
 		{name: "the same lease", fence: "7", refusal: changed, wantLocation: page + "?freed=" + first},
 		{name: "a lease that nobody freed", fence: "6", refusal: changed},
-		{name: "a wrong key", fence: "7", refusal: &middleware.Problem{Status: http.StatusUnauthorized, Code: protocol.CodeUnauthorized, Text: "Not accepted."}},
+		{name: "a wrong key", fence: "7", refusal: &middleware.ErrorResponse{Status: http.StatusUnauthorized, Code: protocol.CodeUnauthorized, Text: "Not accepted."}},
 	} {
 		f.freeErr = c.refusal
 		response := f.do(http.MethodPost, page+"/free", "credential=sk-1&fencing_token="+c.fence)
@@ -42,7 +42,7 @@ func TestFree_ConfirmsALeaseThatWasAlreadyFreed(t *testing.T) {
 func TestFree_LeadsBackToTheLockAfterARefusal(t *testing.T) {
 	f := newFixture(t)
 	page := lockPath(f.project, "a:b")
-	f.freeErr = &middleware.Problem{Status: http.StatusForbidden, Code: protocol.CodeForbidden, Text: "This project is suspended. Contact the API provider if you need access."}
+	f.freeErr = &middleware.ErrorResponse{Status: http.StatusForbidden, Code: protocol.CodeForbidden, Text: "This project is suspended. Contact the API provider if you need access."}
 
 	body := f.do(http.MethodPost, page+"/free", "credential=sk-1&fencing_token=1").Body.String()
 	if !strings.Contains(body, "This project is suspended.</p>") {

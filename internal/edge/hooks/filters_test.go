@@ -195,9 +195,11 @@ func TestFilters_FailureOrMisuseReturns500(t *testing.T) {
 		filter fiber.Handler
 		cause  string
 	}{
-		"error":      {func(*fiber.Ctx) error { return errors.New("no database") }, "no database"},
-		"late":       {func(c *fiber.Ctx) error { return errors.Join(c.Next(), errors.New("no database")) }, "no database"},
-		"problem":    {func(*fiber.Ctx) error { return &middleware.Problem{Status: fiber.StatusForbidden, Text: "no database"} }, "no database"},
+		"error": {func(*fiber.Ctx) error { return errors.New("no database") }, "no database"},
+		"late":  {func(c *fiber.Ctx) error { return errors.Join(c.Next(), errors.New("no database")) }, "no database"},
+		"problem": {func(*fiber.Ctx) error {
+			return &middleware.ErrorResponse{Status: fiber.StatusForbidden, Text: "no database"}
+		}, "no database"},
 		"lowError":   {func(*fiber.Ctx) error { return fiber.NewError(200, "no database") }, "no database"},
 		"leak":       {func(c *fiber.Ctx) error { return errors.New("bad " + c.Get("Authorization")) }, "bad Bearer"},
 		"panic":      {func(c *fiber.Ctx) error { _ = c.Next(); panic("no database") }, "panic: no database"},

@@ -115,12 +115,12 @@ func TestPermit_EnforcesPerCallerDailyLimit(t *testing.T) {
 		r.Caller.Policy.CallerRequestsPerDay = row.perDay
 		c := requesttest.RequestFrom("192.0.2.1", r)
 
-		problem, refused := errors.AsType[*request.Problem](a.Permit(c, r))
+		errorResponse, refused := errors.AsType[*request.ErrorResponse](a.Permit(c, r))
 		if !refused {
-			problem = &request.Problem{}
+			errorResponse = &request.ErrorResponse{}
 		}
-		if problem.Text != row.refusal || problem.RetryAfter != row.retryAfter {
-			t.Errorf("%s: %q with Retry-After %d, want %q with %d", row.name, problem.Text, problem.RetryAfter, row.refusal, row.retryAfter)
+		if errorResponse.Text != row.refusal || errorResponse.RetryAfter != row.retryAfter {
+			t.Errorf("%s: %q with Retry-After %d, want %q with %d", row.name, errorResponse.Text, errorResponse.RetryAfter, row.refusal, row.retryAfter)
 		}
 
 		header := c.Response.Header.Peek
@@ -149,7 +149,7 @@ func TestAdmit_AuditsTheRefusedOrigin(t *testing.T) {
 		c.Request.Header.Set("Origin", origin)
 		c.Request.Header.Set("Access-Control-Request-Method", "PUT")
 
-		request.WriteProblem(c, request.ToProblem(new(Admission).Admit(c, r, p.Routes()[0])))
+		request.WriteErrorResponse(c, request.ToErrorResponse(new(Admission).Admit(c, r, p.Routes()[0])))
 		if got := r.MainEvent().Reason; !strings.Contains(got, want) {
 			t.Errorf("a preflight from %.50q has the reason %.400q, want it to contain %s", origin, got, want)
 		}

@@ -18,7 +18,7 @@ func PermitBody(size int64, route *policy.Route) error {
 		return nil
 	}
 
-	return &request.Problem{
+	return &request.ErrorResponse{
 		Status: http.StatusRequestEntityTooLarge, Code: protocol.CodePayloadTooLarge, Limit: limitdef.MaxBody,
 		Text: fmt.Sprintf("The request body is larger than %s, the limit for this path.", humanize.ExactSize(limit)),
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-var errFenceEnded = &request.Problem{
+var errFenceEnded = &request.ErrorResponse{
 	Status: http.StatusPreconditionFailed, Code: protocol.CodeLeaseEnded,
 	Text: "The lease in the " + protocol.HeaderFence + " header has ended, so the request was not forwarded. Stop the work that the lock protects.",
 }
@@ -71,10 +71,10 @@ func (a *Admission) CheckFence(c *fasthttp.RequestCtx, r *request.Record) (err e
 // confirmFence checks the result of a lock read. It returns an error unless the lock has an unexpired lease with the
 // given fencing token.
 func confirmFence(r *request.Record, token int64, d store.Decision, err error) error {
-	problem, failed := errors.AsType[*request.Problem](err)
+	errorResponse, failed := errors.AsType[*request.ErrorResponse](err)
 	switch {
-	case failed && problem.Code == protocol.CodeUnavailable:
-		return fenceUnavailable(problem.Cause)
+	case failed && errorResponse.Code == protocol.CodeUnavailable:
+		return fenceUnavailable(errorResponse.Cause)
 	case err != nil:
 		return err
 	}
@@ -105,8 +105,8 @@ func reconfirmFence(r *request.Record, check func() error) error {
 }
 
 // fenceUnavailable returns the error for a fence that couldn't be checked before forwarding.
-func fenceUnavailable(cause error) *request.Problem {
-	return &request.Problem{
+func fenceUnavailable(cause error) *request.ErrorResponse {
+	return &request.ErrorResponse{
 		Status: http.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Cause: cause, Outcome: "not_applied",
 		Text: "The lease in the " + protocol.HeaderFence + " header couldn't be verified, so the request was not forwarded. Try again.",
 	}

@@ -204,7 +204,7 @@ func (g *LimitedGateway) send(sent call) reply {
 		r.MarkSent()
 		time.Sleep(sent.takes)
 	} else {
-		request.WriteProblem(c, request.ToProblem(err))
+		request.WriteErrorResponse(c, request.ToErrorResponse(err))
 	}
 
 	if err == nil && sent.isSlow {
@@ -214,7 +214,7 @@ func (g *LimitedGateway) send(sent call) reply {
 	r.BillCredits(cost - sent.saves)
 	o.End(c, r, time.Now())
 
-	var body request.Problem
+	var body request.ErrorResponse
 	_ = json.Unmarshal(c.Response.Body(), &body) // an admitted request has no body
 	got := reply{status: c.Response.StatusCode(), text: body.Text, header: http.Header{}, event: r.MainEvent()}
 	for name, value := range c.Response.Header.All() {

@@ -46,7 +46,7 @@ func FuzzReadFence(f *testing.F) {
 		if key != wantKey || token != wantToken {
 			t.Errorf("%q: got key %q and token %d, want %q and %d", values, key, token, wantKey, wantToken)
 		}
-		if isRefused := err != nil && request.ToProblem(err).Status == http.StatusBadRequest; isRefused != (wantKey == "") {
+		if isRefused := err != nil && request.ToErrorResponse(err).Status == http.StatusBadRequest; isRefused != (wantKey == "") {
 			t.Errorf("%q: got error %v, want a 400 if and only if the header is malformed", values, err)
 		}
 	})

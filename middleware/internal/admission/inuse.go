@@ -16,7 +16,7 @@ func (a *Admission) checkInUse(r *request.Record) error {
 	if len(missing) == 0 || r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() {
 		return nil
 	}
-	return missingSettingProblem(missing[0])
+	return missingSettingError(missing[0])
 }
 
 // UnlessSettingIsMissing returns err, the reason for refusing a lock request's caller. If the gateway lacks the registry
@@ -25,14 +25,14 @@ func (a *Admission) checkInUse(r *request.Record) error {
 func (a *Admission) UnlessSettingIsMissing(err error) error {
 	for _, part := range a.InUse.Missing() {
 		if part.KnowsCallers {
-			return missingSettingProblem(part)
+			return missingSettingError(part)
 		}
 	}
 	return err
 }
 
-func missingSettingProblem(part inuse.Part) *request.Problem {
-	return &request.Problem{
+func missingSettingError(part inuse.Part) *request.ErrorResponse {
+	return &request.ErrorResponse{
 		Status: fasthttp.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Outcome: "not_applied",
 		Text: "This gateway refused the request because it was started without " + part.Setting() + ", which " + part.Role + "s on its store have used. " +
 			"Its operator must set it; see the gateway's log.",

@@ -89,7 +89,7 @@ func isExemptFromLists(c *fasthttp.RequestCtx, r *request.Record) bool {
 }
 
 func isByIPList(err error) bool {
-	p, ok := errors.AsType[*request.Problem](err)
+	p, ok := errors.AsType[*request.ErrorResponse](err)
 	return ok && p.IsByIPList
 }
 

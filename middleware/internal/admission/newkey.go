@@ -53,18 +53,18 @@ func (a *Admission) verifyWithRetry(c *fasthttp.RequestCtx, credential []byte) (
 
 // isNewKey reports whether a credential couldn't be verified because its signing key is unknown and may be new.
 func isNewKey(err error) bool {
-	p, ok := errors.AsType[*request.Problem](err)
+	p, ok := errors.AsType[*request.ErrorResponse](err)
 	return ok && p.Unverified != nil && p.Unverified.NewKey
 }
 
 // isRegistryUnread reports whether a credential couldn't be checked because the registry can't be read.
 func isRegistryUnread(err error) bool {
-	p, ok := errors.AsType[*request.Problem](err)
+	p, ok := errors.AsType[*request.ErrorResponse](err)
 	return ok && p.Unverified != nil && registry.IsUnread(p.Unverified)
 }
 
 // isIssuersNewKey is like isNewKey, but also requires that the token's issuer is listed in the policy.
 func isIssuersNewKey(err error) bool {
-	p, ok := errors.AsType[*request.Problem](err)
+	p, ok := errors.AsType[*request.ErrorResponse](err)
 	return ok && isNewKey(p) && p.Unverified.Issuer != ""
 }

@@ -49,7 +49,7 @@ func requireLock(c *fasthttp.RequestCtx, r *request.Record, route *policy.Route)
 	r.LockKey = required
 	r.Reason = "it requires " + mask.Name(required) + ", but the request named " + named
 
-	return &request.Problem{
+	return &request.ErrorResponse{
 		Status: http.StatusPreconditionRequired, Code: codeLockRequired,
 		Text: fmt.Sprintf("This path requires the lock %s, so the request was not forwarded. Acquire that lock and send the header '%s: %[1]s=FENCING_TOKEN'.",
 			mask.Name(required), protocol.HeaderFence) + mismatch,

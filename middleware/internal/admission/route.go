@@ -27,7 +27,7 @@ var (
 	errAnonKey = request.Forbidden("An anon key is public, so it can't access this path. " +
 		"Log in and send your access token, or ask the API provider to allow the 'anon' role.")
 
-	errNotInPlan = &request.Problem{
+	errNotInPlan = &request.ErrorResponse{
 		Status: http.StatusForbidden, Code: protocol.CodeNotInPlan,
 		Text: "The project's plan doesn't include this path; change to a plan that does.",
 	}

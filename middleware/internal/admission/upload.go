@@ -16,7 +16,7 @@ const uploadAborted = ", so the upload was aborted. The upstream received an inc
 // passed its first check. The function may block on the store, and one other goroutine may call it, even after the
 // handler has returned.
 func (a *Admission) FollowFence(r *request.Record) func(isLast bool) error {
-	// The handler's goroutine owns r, so the upload uses copies. Its result reaches r only through SetProblem.
+	// The handler's goroutine owns r, so the upload uses copies. Its result reaches r only through SetErrorResponse.
 	own := &request.Record{Context: r.Context, FencedAt: r.FencedAt, FencedUntil: r.FencedUntil}
 	f := *r.FenceCheck
 	peek := ratelimit.Peek(r.Caller.Project, ratelimit.Requests)
@@ -37,22 +37,22 @@ func (a *Admission) FollowFence(r *request.Record) func(isLast bool) error {
 		if canWait || own.FenceJustConfirmed() {
 			return nil
 		}
-		return uploadProblem(reconfirmFence(own, read), &f)
+		return uploadError(reconfirmFence(own, read), &f)
 	}
 }
 
-// uploadProblem converts the result of a fence check during an upload into the error for the client, if any.
-func uploadProblem(err error, checked *request.Fence) error {
+// uploadError converts the result of a fence check during an upload into the error for the client, if any.
+func uploadError(err error, checked *request.Fence) error {
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, errFenceEnded):
-		return &request.Problem{
+		return &request.ErrorResponse{
 			Status: http.StatusPreconditionFailed, Code: protocol.CodeLeaseEnded, StaleFence: checked,
 			Text: "The lease in the " + protocol.HeaderFence + " header has ended" + uploadAborted + "Stop the work that the lock protects.",
 		}
 	}
-	return &request.Problem{
+	return &request.ErrorResponse{
 		Status: http.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Cause: err, Outcome: "unknown",
 		Text: "The lease in the " + protocol.HeaderFence + " header couldn't be verified" + uploadAborted + "Try again.",
 	}

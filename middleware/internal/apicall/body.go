@@ -44,16 +44,16 @@ func BodyOwner(r *request.Record) spool.Owner {
 
 const maxUploadRetrySeconds = 30
 
-// BufferProblem converts an error from a spool to the response, and returns any other error unchanged.
+// BufferError converts an error from a spool to the response, and returns any other error unchanged.
 //
 // Retry-After is the time that the upload has taken so far, because slow uploads that retry sooner refill the spool
 // before any can finish.
-func BufferProblem(err error, elapsed time.Duration) error {
+func BufferError(err error, elapsed time.Duration) error {
 	var text string
 	var cause error
 	switch {
 	case errors.Is(err, spool.ErrTooLarge):
-		return &request.Problem{Status: http.StatusRequestEntityTooLarge, Code: protocol.CodePayloadTooLarge, Text: eventcode.TooLargeToBuffer}
+		return &request.ErrorResponse{Status: http.StatusRequestEntityTooLarge, Code: protocol.CodePayloadTooLarge, Text: eventcode.TooLargeToBuffer}
 	case errors.Is(err, spool.ErrNoSpace):
 		text = eventcode.NoDiskSpace
 	case errors.Is(err, spool.ErrTooManyFiles):
@@ -65,7 +65,7 @@ func BufferProblem(err error, elapsed time.Duration) error {
 		return err
 	}
 
-	return &request.Problem{
+	return &request.ErrorResponse{
 		Status: http.StatusServiceUnavailable, Code: eventcode.TooManyUploads, Outcome: "not_applied",
 		RetryAfter: min(max(1, int64(elapsed.Seconds())), maxUploadRetrySeconds), Text: text, Cause: cause,
 	}

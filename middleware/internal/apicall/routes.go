@@ -41,8 +41,8 @@ func Describe(r *request.Record, header *fasthttp.RequestHeader, table *routing.
 	return describe.Request(header, describe.Has{Fence: r.Has.Fence, Upgrade: r.Has.Upgrade})
 }
 
-// PathProblem converts a routing error into the error returned to the client.
-func PathProblem(err error) error {
+// PathError converts a routing error into the error returned to the client.
+func PathError(err error) error {
 	switch stricter, isStricter := errors.AsType[*routing.StricterRouteError](err); {
 	case isStricter && stricter.ByMethod:
 		return errStricterMethod
@@ -70,7 +70,7 @@ func Challenge(c *fasthttp.RequestCtx, r *policy.Route, err error) {
 		return
 	}
 
-	if problem, ok := errors.AsType[*request.Problem](err); ok && problem.Status == fiber.StatusUnauthorized {
+	if errorResponse, ok := errors.AsType[*request.ErrorResponse](err); ok && errorResponse.Status == fiber.StatusUnauthorized {
 		c.Response.Header.Add(fiber.HeaderWWWAuthenticate, r.KeyScheme+` realm="api"`)
 	}
 }

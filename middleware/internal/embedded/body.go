@@ -67,7 +67,7 @@ func (g *guardedRequest) receiveBody(host *fiber.Ctx, route *policy.Route) (wait
 		if refusal := g.body.refusal(); refusal != nil {
 			return waited, refusal
 		}
-		return waited, apicall.BufferProblem(err, g.uploadTime)
+		return waited, apicall.BufferError(err, g.uploadTime)
 	}
 
 	buffered := &bufferedBody{body: buffer}
@@ -175,7 +175,7 @@ func (b *checkedBody) Read(p []byte) (int, error) {
 		return 0, refusal
 	}
 	if err != nil && !isLast {
-		b.failure.Store(&bodyFailure{forReader: err, forClient: readProblem(err)})
+		b.failure.Store(&bodyFailure{forReader: err, forClient: readError(err)})
 	}
 	return n, err
 }
@@ -194,8 +194,8 @@ func (b *checkedBody) check(isLast bool) error {
 	return b.checkLease(isLast)
 }
 
-// readProblem returns the response for a client whose body couldn't be read, as the proxy does.
-func readProblem(err error) error {
+// readError returns the response for a client whose body couldn't be read, as the proxy does.
+func readError(err error) error {
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return fiber.ErrRequestTimeout
 	}

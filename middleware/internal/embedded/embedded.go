@@ -126,7 +126,7 @@ func (e *endpoints) serve(host *fiber.Ctx, path []byte) error {
 	r.FramingErr = cmp.Or(r.FramingErr, inspectChunked(host.Request()))
 	shareBody(host, c) // must follow e.begin, which checks the framing headers that this call changes
 	if hazard := e.layoutForCheck(host.App()).hazardForEndpoints(host); hazard != nil {
-		request.WriteProblem(c, hazard.report(e.log()))
+		request.WriteErrorResponse(c, hazard.report(e.log()))
 	} else {
 		e.router(c)
 	}

@@ -19,7 +19,7 @@ import (
 //
 // So each later handler first checks that the request has passed the guards that cover its path.
 
-var errSkippedGuard = &request.Problem{
+var errSkippedGuard = &request.ErrorResponse{
 	Status: fiber.StatusInternalServerError, Code: protocol.CodeInternal,
 	Text: "The request wasn't handled, because the app's router skipped an access check; see the app's log.",
 }

@@ -94,9 +94,9 @@ func (p *checkpoint) pass(host *fiber.Ctx, next fiber.Handler) error {
 }
 
 // reject refuses a request, whether or not it has been admitted.
-func (p *checkpoint) reject(host *fiber.Ctx, problem error) error {
+func (p *checkpoint) reject(host *fiber.Ctx, errorResponse error) error {
 	if g := p.running(host); g != nil {
-		return g.refuse(host, problem)
+		return g.refuse(host, errorResponse)
 	}
 
 	g, err := p.beginGuarded(host)
@@ -107,7 +107,7 @@ func (p *checkpoint) reject(host *fiber.Ctx, problem error) error {
 
 	g.routes = p.routes() // for the route's error format and CORS headers
 	g.rules = admission.RouteRules{Guard: p.guard, IsGuardOnly: p.guard != nil}
-	return g.refuse(host, problem)
+	return g.refuse(host, errorResponse)
 }
 
 // running returns the request if one of this gateway's checkpoints has admitted it and is waiting for the handlers.
@@ -184,11 +184,11 @@ func (g *guardedRequest) run(host *fiber.Ctx, next fiber.Handler) error {
 	err := next(host)
 	g.isPanicking = false
 
-	if problem := g.body.refusal(); problem != nil && g.record.Code == "" {
+	if errorResponse := g.body.refusal(); errorResponse != nil && g.record.Code == "" {
 		g.isAborted = true
 		g.request.SetConnectionClose() // the rest of the body is unread
 		dropHeaders(&host.Response().Header, describesResult)
-		return g.refuse(host, problem)
+		return g.refuse(host, errorResponse)
 	}
 
 	status := statusOf(host, err)
@@ -212,10 +212,10 @@ func (g *guardedRequest) refuse(host *fiber.Ctx, err error) error {
 
 	route := g.routeForErrors()
 	apicall.Challenge(g.request, &route, err)
-	problem := request.ForwardingProblem(g.request, err)
-	request.WriteProblem(g.request, problem)
+	errorResponse := request.ForwardingError(g.request, err)
+	request.WriteErrorResponse(g.request, errorResponse)
 	request.KeepHostIDs(&g.request.Response.Header, &host.Response().Header)
-	if !g.renderRefusal(host, problem) {
+	if !g.renderRefusal(host, errorResponse) {
 		copyResponse(g.request, host)
 	}
 	g.setCORSHeaders(host.Response(), route.CORS.Value, g.request.Response.StatusCode())

@@ -19,7 +19,7 @@ import (
 // Some app setups leak data in ways that the gateway can't prevent. It refuses to work in such an app, so that the
 // developer finds out on the first request.
 
-var errUnsafeApp = &request.Problem{
+var errUnsafeApp = &request.ErrorResponse{
 	Status: fiber.StatusInternalServerError, Code: protocol.CodeInternal,
 	Text: "The request wasn't handled, because the app's middleware is set up unsafely; see the app's log.",
 }
@@ -30,8 +30,8 @@ type hazard struct {
 	logged sync.Once
 }
 
-// report logs the hazard once, and returns the problem for the client.
-func (h *hazard) report(log *slog.Logger) *request.Problem {
+// report logs the hazard once, and returns the error for the client.
+func (h *hazard) report(log *slog.Logger) *request.ErrorResponse {
 	h.logged.Do(func() { log.Error("requests get a 500 because " + h.text) })
 	return errUnsafeApp
 }

@@ -34,7 +34,7 @@ func match(table *routing.Table, q *routing.Request) (*routing.Route, error) {
 
 	route, err := table.Match(q)
 	if err != nil {
-		return nil, apicall.PathProblem(err)
+		return nil, apicall.PathError(err)
 	}
 	return route, nil
 }

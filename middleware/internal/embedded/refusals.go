@@ -59,24 +59,24 @@ type rendering struct {
 
 type renderingKey struct{}
 
-// renderRefusal sends the host's own response for a problem that has been written to g.request. It returns false if the
+// renderRefusal sends the host's own response for an error that has been written to g.request. It returns false if the
 // gateway's response must be sent instead.
-func (g *guardedRequest) renderRefusal(host *fiber.Ctx, problem *request.Problem) bool {
+func (g *guardedRequest) renderRefusal(host *fiber.Ctx, errorResponse *request.ErrorResponse) bool {
 	r := g.first.shared.renderer
 	if r == nil {
 		return false
 	}
 
 	response, err := r.run(host, Refusal{
-		Status: problem.Status, Code: problem.Code, Message: problem.Text, RequestID: g.record.RequestID,
-		RetryAfter: time.Duration(problem.RetryAfter) * time.Second,
+		Status: errorResponse.Status, Code: errorResponse.Code, Message: errorResponse.Text, RequestID: g.record.RequestID,
+		RetryAfter: time.Duration(errorResponse.RetryAfter) * time.Second,
 	})
 	if err != nil {
 		r.logFailure(g.first.log(), g.record.RequestID, err)
 		return false
 	}
 
-	g.refusedWith = problem.Status
+	g.refusedWith = errorResponse.Status
 	setRendered(host, response)
 	g.request.Response.Header.SetContentTypeBytes(response.Header.ContentType())
 	copyHeaders(g.request, host) // last, so that the request id, Retry-After and the quota headers are the gateway's

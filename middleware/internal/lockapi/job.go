@@ -205,7 +205,7 @@ func (l Locks) forgetJob(c *fiber.Ctx) error {
 		p.Text = "The job list is unavailable, so the gateway may still be watching this job. Try again."
 		return p
 	case !found:
-		return &request.Problem{Status: fiber.StatusNotFound, Code: protocol.CodeNotFound, Text: "The gateway isn't watching a job with that name in this project."}
+		return &request.ErrorResponse{Status: fiber.StatusNotFound, Code: protocol.CodeNotFound, Text: "The gateway isn't watching a job with that name in this project."}
 	}
 	c.Context().SetStatusCode(fiber.StatusNoContent)
 	return nil

@@ -86,19 +86,19 @@ func TestJob_ValidatesRequests(t *testing.T) {
 		slots            int
 		key, job, holder string
 
-		isMarked        bool
-		reason, problem string
+		isMarked              bool
+		reason, errorResponse string
 	}{
 		"the longest key":            {op: lockcore.Acquire, job: "start", key: longest, isMarked: true},
-		"a longer key":               {op: lockcore.Acquire, job: "start", key: longest + "k", problem: "at most 123 characters"},
-		"slots":                      {op: lockcore.Acquire, job: "start", slots: 1, problem: "can't have slots"},
+		"a longer key":               {op: lockcore.Acquire, job: "start", key: longest + "k", errorResponse: "at most 123 characters"},
+		"slots":                      {op: lockcore.Acquire, job: "start", slots: 1, errorResponse: "can't have slots"},
 		"long key and slots, no job": {op: lockcore.Acquire, key: longest + "k", slots: 1},
-		"success on an acquire":      {op: lockcore.Acquire, job: success, problem: "begin with 'start'"},
-		"start on a release":         {op: lockcore.Release, job: "start", problem: "begin with 'succeeded' or 'failed'"},
+		"success on an acquire":      {op: lockcore.Acquire, job: success, errorResponse: "begin with 'start'"},
+		"start on a release":         {op: lockcore.Release, job: "start", errorResponse: "begin with 'succeeded' or 'failed'"},
 		"ignored on a renewal":       {op: lockcore.Renew, job: "nonsense"},
 		"a success":                  {op: lockcore.Release, job: success, isMarked: true},
 		"a failure":                  {op: lockcore.Release, job: failure, reason: "exit code 3"},
-		"an invalid worker":          {op: lockcore.Release, job: success, holder: "é", problem: protocol.HeaderHolder},
+		"an invalid worker":          {op: lockcore.Release, job: success, holder: "é", errorResponse: protocol.HeaderHolder},
 	} {
 		req := app.AcquireCtx(&fasthttp.RequestCtx{})
 		for header, value := range map[string]string{protocol.HeaderJob: c.job, protocol.HeaderHolder: c.holder, protocol.HeaderJobReason: "exit code 3"} {
@@ -109,8 +109,8 @@ func TestJob_ValidatesRequests(t *testing.T) {
 		command := lockcore.Command{Op: c.op, Key: c.key, Slots: c.slots}
 
 		job, err := parseJob(req, &command)
-		if (err != nil) != (c.problem != "") || !strings.Contains(fmt.Sprint(err), c.problem) {
-			t.Errorf("%s: got the error %v, want %q", name, err, c.problem)
+		if (err != nil) != (c.errorResponse != "") || !strings.Contains(fmt.Sprint(err), c.errorResponse) {
+			t.Errorf("%s: got the error %v, want %q", name, err, c.errorResponse)
 		}
 		if command.Job.Marked != c.isMarked || job.Reason != c.reason {
 			t.Errorf("%s: uses the mark: %t, with the reason %q; want %t and %q", name, command.Job.Marked, job.Reason, c.isMarked, c.reason)

@@ -25,7 +25,7 @@ type Freeing struct {
 }
 
 // Free force-releases a lease by calling the public API in-process. The request is checked and audited like a client's,
-// except that an exhausted quota doesn't block it. Any error is a *Problem.
+// except that an exhausted quota doesn't block it. Any error is an *ErrorResponse.
 func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 	conn, other := net.Pipe() // the handler needs a connection to set deadlines on, but sends nothing over it
 	defer conn.Close()        //nolint:errcheck // a pipe
@@ -49,7 +49,7 @@ func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 		return requestID, nil
 	}
 
-	refusal := &request.Problem{Status: c.Response.StatusCode()}
+	refusal := &request.ErrorResponse{Status: c.Response.StatusCode()}
 	_ = json.Unmarshal(c.Response.Body(), refusal) // can't fail: the gateway wrote this JSON
 	return requestID, refusal
 }

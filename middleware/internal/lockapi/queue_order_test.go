@@ -276,23 +276,23 @@ func TestQueue_PollsReportTheRemainingTime(t *testing.T) {
 func TestSlots_ValidatesRequests(t *testing.T) {
 	long := strings.Repeat("k", protocol.MaxKey-len(".slot-9"))
 	testBothStores(t, func(t *testing.T, w *waitingTest) {
-		for _, c := range []struct{ method, key, slots, location, problem string }{
+		for _, c := range []struct{ method, key, slots, location, errorResponse string }{
 			{method: "POST", key: "build", slots: "3", location: "/locks/build.slot-1/lease"},
 			{method: "POST", key: long, slots: "9", location: "/locks/" + long + ".slot-1/lease"},
-			{method: "POST", key: long, slots: "10", problem: "at most 120 characters"},
-			{method: "POST", key: "build", slots: "0", problem: "from 1 to 100"},
-			{method: "POST", key: "build", slots: "101", problem: "from 1 to 100"},
-			{method: "POST", key: "build", slots: "1.5", problem: "plain integer"},
-			{method: "PATCH", key: "build", slots: "3", problem: "only when acquiring"},
+			{method: "POST", key: long, slots: "10", errorResponse: "at most 120 characters"},
+			{method: "POST", key: "build", slots: "0", errorResponse: "from 1 to 100"},
+			{method: "POST", key: "build", slots: "101", errorResponse: "from 1 to 100"},
+			{method: "POST", key: "build", slots: "1.5", errorResponse: "plain integer"},
+			{method: "PATCH", key: "build", slots: "3", errorResponse: "only when acquiring"},
 		} {
-			if w.locks.Lines == nil && c.problem == "" {
-				c.location, c.problem = "", "doesn't support the 'slots' field"
+			if w.locks.Lines == nil && c.errorResponse == "" {
+				c.location, c.errorResponse = "", "doesn't support the 'slots' field"
 			}
 			w.path, w.body = "/locks/"+c.key+"/lease", `{"ttl_seconds": 30, "slots": `+c.slots+`}`
 			got := <-w.send(requesttest.Pipe(), c.method, uuid.New(), "")
-			refused := got.status == 400 && strings.Contains(fmt.Sprint(got.body["error"]), c.problem)
-			if got.location != c.location || refused != (c.problem != "") {
-				t.Errorf("%s with %s slots: got %v with Location %q, want Location %q and error %q", c.method, c.slots, got, got.location, c.location, c.problem)
+			refused := got.status == 400 && strings.Contains(fmt.Sprint(got.body["error"]), c.errorResponse)
+			if got.location != c.location || refused != (c.errorResponse != "") {
+				t.Errorf("%s with %s slots: got %v with Location %q, want Location %q and error %q", c.method, c.slots, got, got.location, c.location, c.errorResponse)
 			}
 		}
 	})

@@ -36,7 +36,7 @@ func TestRefusal_TellsTheStoreWhoAsksAndTheClientWhatToDo(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		var got request.Problem
+		var got request.ErrorResponse
 		err = errors.Join(json.NewDecoder(response.Body).Decode(&got), response.Body.Close())
 		if err != nil || response.StatusCode != http.StatusServiceUnavailable || got.Text != remedy || got.Outcome != "not_applied" {
 			t.Fatalf("refused acquire: got status %d, %+v and error %v, want 503, not_applied and %q", response.StatusCode, got, err, remedy)

@@ -49,12 +49,12 @@ func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
 	case lockcore.LockHeld:
 		return lockHeld(d)
 	case lockcore.Changed:
-		return &request.Problem{
+		return &request.ErrorResponse{
 			Status: fiber.StatusPreconditionFailed, Code: protocol.CodeLockChanged,
 			Text: "This lease has ended or the lock now has another owner, so nothing was freed.",
 		}
 	case lockcore.OwnershipLost:
-		return &request.Problem{
+		return &request.ErrorResponse{
 			Status: fiber.StatusConflict, Code: protocol.CodeOwnershipLost,
 			Text: "This lock token does not own the lock, or its lease can no longer be extended: stop the work it protects.",
 		}
@@ -74,17 +74,17 @@ func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
 }
 
 // tooManyLeases returns the error for an acquire by a project that has reached max_leases.
-func tooManyLeases(r *request.Record, d store.Decision) *request.Problem {
+func tooManyLeases(r *request.Record, d store.Decision) *request.ErrorResponse {
 	text := fmt.Sprintf("The project holds %d locks, the maximum that its policy allows. Release some, or raise the project's 'max_leases' limit.", d.Lease.Leases)
 	if d.Lease.Leases == 1 {
 		text = "The project holds 1 lock, the maximum that its policy allows. Release it, or raise the project's 'max_leases' limit."
 	}
-	return &request.Problem{Status: fiber.StatusTooManyRequests, Code: protocol.CodeLeaseLimit, Text: text, Job: newJobBody(r, d), Limit: limitdef.MaxLeases}
+	return &request.ErrorResponse{Status: fiber.StatusTooManyRequests, Code: protocol.CodeLeaseLimit, Text: text, Job: newJobBody(r, d), Limit: limitdef.MaxLeases}
 }
 
 // lockHeld returns the error for an acquire when another owner holds the lock.
-func lockHeld(d store.Decision) *request.Problem {
-	p := &request.Problem{
+func lockHeld(d store.Decision) *request.ErrorResponse {
+	p := &request.ErrorResponse{
 		Status: fiber.StatusConflict, Code: protocol.CodeLockHeld, Text: "Another owner holds this lock.",
 		RetryAfter: ratelimit.CeilSeconds(d.Lease.AvailableAt().Sub(d.At)),
 	}

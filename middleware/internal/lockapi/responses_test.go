@@ -13,7 +13,7 @@ func TestTooManyLeases_NamesItsLimit(t *testing.T) {
 	for leases, want := range map[int64]string{1: "holds 1 lock, ", 2: "holds 2 locks, "} {
 		var r request.Record
 		p := tooManyLeases(&r, store.Decision{Lease: lockcore.Result{Leases: leases}})
-		r.SetProblem(p)
+		r.SetErrorResponse(p)
 		if limit := r.MainEvent().Limit; limit != "max_leases" || !strings.Contains(p.Text, want) {
 			t.Errorf("got %q with the limit %q in the audit event, want %q and max_leases", p.Text, limit, want)
 		}

@@ -78,7 +78,7 @@ func (l Locks) countAndRefuse(c *fiber.Ctx, caller *request.Caller, charge ratel
 		return d, err
 	}
 
-	return d, &request.Problem{
+	return d, &request.ErrorResponse{
 		Status: fiber.StatusConflict, Code: protocol.CodeLockHeld, RetryAfter: 1, AvailableAt: protocol.Timestamp(d.At), Text: text,
 	}
 }

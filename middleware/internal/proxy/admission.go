@@ -85,8 +85,8 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *request.Record, entry *shares.E
 // admitted the same request as a plain GET.
 func (p *Proxy) explainWebSocket(c *fasthttp.RequestCtx, routes *routes, refusing *route, refusal error) error {
 	r := request.RecordOf(c)
-	problem, _ := errors.AsType[*request.Problem](refusal)
-	isByAuth := problem != nil && (problem.Status == fiber.StatusUnauthorized || problem.Status == fiber.StatusForbidden)
+	errorResponse, _ := errors.AsType[*request.ErrorResponse](refusal)
+	isByAuth := errorResponse != nil && (errorResponse.Status == fiber.StatusUnauthorized || errorResponse.Status == fiber.StatusForbidden)
 	if !isByAuth || r.Caller.Kind != "" {
 		return refusal
 	}
@@ -100,7 +100,7 @@ func (p *Proxy) explainWebSocket(c *fasthttp.RequestCtx, routes *routes, refusin
 	}
 	r.Caller = request.Caller{} // undo Identify, since the request is still refused
 
-	explained := *problem
+	explained := *errorResponse
 	isDenied := refusing.Auth == policy.AuthDeny && p.admission.PermitIP(c, r, &refusing.Effective) == nil
 	if isDenied { // the usual text, "closed to GET requests", would contradict the hint
 		explained.Text = "This path is closed to WebSockets."

@@ -67,7 +67,7 @@ func TestAdvice_EmptyTokenMessageAsksForAnyProjectCredential(t *testing.T) {
 	g := startGateway(t, startNamed(t, "api"))
 	g.setPolicy("routes: {/: {auth: required}}")
 
-	if got := g.get("/a", "Authorization: Bearer").problem().Text; !strings.Contains(got, "your API key or access token") {
+	if got := g.get("/a", "Authorization: Bearer").errorResponse().Text; !strings.Contains(got, "your API key or access token") {
 		t.Errorf("an empty token: got %q, want advice to send a credential of the project", got)
 	}
 	g.get("/a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.AuthUser, UserID: "u"})).want(t, "an access token", "api /a")

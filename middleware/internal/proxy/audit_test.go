@@ -58,7 +58,7 @@ func TestStrictAudit_StuckLogRefusesCustomersBeforeReadingBody(t *testing.T) {
 	if head := readHead(c.r); !strings.HasPrefix(head, "HTTP/1.1 503") {
 		t.Errorf("request with Expect: 100-continue: got %q, want 503", head)
 	}
-	if p := g.get("/", g.key).problem(); p.Code != "audit_unavailable" || p.Outcome != "not_applied" || g.forwarded.Load() > 0 {
+	if p := g.get("/", g.key).errorResponse(); p.Code != "audit_unavailable" || p.Outcome != "not_applied" || g.forwarded.Load() > 0 {
 		t.Errorf("authenticated request: got %+v with %d requests forwarded, want audit_unavailable, not_applied and none forwarded", p, g.forwarded.Load())
 	}
 	if !g.get("/", g.key).Close {

@@ -166,7 +166,7 @@ func (x *exchange) run(entry *shares.Entry) error {
 	}
 
 	if err != nil {
-		err = x.problem(err)
+		err = x.errorResponse(err)
 		x.recordOutcome(err)
 		if isAbandoned && !errors.Is(err, errIncompleteBody) {
 			return errClientLeft
@@ -246,12 +246,12 @@ func (x *exchange) recordOutcome(err error) {
 
 	status := x.response.status
 	if err != nil {
-		problem, ok := errors.AsType[*request.Problem](err)
-		isUpstreamsFault := ok && (problem.Code == protocol.CodeUpstream || problem.Code == protocol.CodeUpstreamTimeout)
+		errorResponse, ok := errors.AsType[*request.ErrorResponse](err)
+		isUpstreamsFault := ok && (errorResponse.Code == protocol.CodeUpstream || errorResponse.Code == protocol.CodeUpstreamTimeout)
 		if !isUpstreamsFault || x.timeout.isInconclusive(err) {
 			return
 		}
-		status = problem.Status
+		status = errorResponse.Status
 	}
 
 	x.conn.Outcome = upstream.Succeeded

@@ -96,7 +96,7 @@ func TestFence(t *testing.T) {
 			if response.StatusCode != c.status || (received != nil) != (c.status == http.StatusOK) {
 				t.Fatalf("fenced request: got status %d, want %d; forwarded: %v", response.StatusCode, c.status, received != nil)
 			}
-			if c.status == http.StatusServiceUnavailable && response.problem().Outcome != "not_applied" {
+			if c.status == http.StatusServiceUnavailable && response.errorResponse().Outcome != "not_applied" {
 				t.Errorf("the response doesn't say that the request had no effect: %s", response.body)
 			}
 			if limit := response.Header.Get("X-RateLimit-Limit"); limit != "" {

@@ -286,8 +286,8 @@ type response struct {
 	err  error // error from reading the body
 }
 
-// problem decodes the body as an error response. It returns the zero Problem if the body isn't one.
-func (r response) problem() (p request.Problem) {
+// errorResponse decodes the body as an error response. It returns the zero ErrorResponse if the body isn't one.
+func (r response) errorResponse() (p request.ErrorResponse) {
 	_ = json.Unmarshal([]byte(r.body), &p)
 	return p
 }

@@ -82,7 +82,7 @@ func TestIdentity_ComesOnlyFromTheCredential(t *testing.T) {
 			}
 			response := g.get("/a", lines...)
 			if c.want == nil {
-				if response.StatusCode != http.StatusUnauthorized || response.problem().Code != protocol.CodeUnauthorized || response.Header.Get("WWW-Authenticate") != "Bearer" || len(heads) > 0 {
+				if response.StatusCode != http.StatusUnauthorized || response.errorResponse().Code != protocol.CodeUnauthorized || response.Header.Get("WWW-Authenticate") != "Bearer" || len(heads) > 0 {
 					t.Errorf("got status %d and body %s with %d requests forwarded, want a 401 with a Bearer challenge and none forwarded", response.StatusCode, response.body, len(heads))
 				}
 				return

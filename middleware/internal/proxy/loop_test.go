@@ -65,7 +65,7 @@ func TestLoop_EndsWith502(t *testing.T) {
 		{name: "marks declared hop-by-hop", request: requestText("GET /", "Connection: X-Volcano-Via, X-Volcano-Loop")},
 	} {
 		response := g.do(test.request)
-		namesLoop := test.name == "HEAD" || strings.Contains(response.problem().Text, "forwarding loop")
+		namesLoop := test.name == "HEAD" || strings.Contains(response.errorResponse().Text, "forwarding loop")
 		if response.StatusCode != http.StatusBadGateway || !namesLoop {
 			t.Errorf("%s: got status %d and body %s, want a 502 that names the loop", test.name, response.StatusCode, response.body)
 		}

@@ -33,7 +33,7 @@ func TestPlans_DecideWhoMayCallARoute(t *testing.T) {
 	} {
 		g.setPolicy("plans: {free: {}, secret: {}}\nprojects: {%s: {%s}}\nroutes: {/export: {auth: {%s}}}", project, c.entry, c.auth)
 		got := g.get("/export", key)
-		if got.problem().Code != c.code || (got.StatusCode == http.StatusForbidden) != (c.code != "") || strings.Contains(got.body, "secret") {
+		if got.errorResponse().Code != c.code || (got.StatusCode == http.StatusForbidden) != (c.code != "") || strings.Contains(got.body, "secret") {
 			t.Errorf("project {%s}, route auth {%s}: got %d %s, want code %q and no plan name", c.entry, c.auth, got.StatusCode, got.body, c.code)
 		}
 	}

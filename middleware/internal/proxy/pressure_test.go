@@ -58,7 +58,7 @@ func (g *hungGateway) fillTo(total int, request string) {
 
 func (r response) wantUnsent(t *testing.T, what string) {
 	t.Helper()
-	p := r.problem()
+	p := r.errorResponse()
 	if r.StatusCode != http.StatusGatewayTimeout || p.Code != protocol.CodeUpstreamTimeout || !strings.Contains(p.Text, "was not sent") {
 		t.Errorf("%s got %d %s, want a 504 that says that it was not sent", what, r.StatusCode, r.body)
 	}

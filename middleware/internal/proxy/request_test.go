@@ -70,7 +70,7 @@ func TestRequest_CannotChooseAnotherHost(t *testing.T) {
 		"GET /a HTTP/1.1\r\nHost: a,b\r\n\r\n",
 		"GET /a HTTP/1.1\r\nHost: \xc3\xa9\r\n\r\n",
 	} {
-		if response := g.do(request); response.StatusCode != http.StatusBadRequest || response.problem().Code != protocol.CodeInvalidRequest {
+		if response := g.do(request); response.StatusCode != http.StatusBadRequest || response.errorResponse().Code != protocol.CodeInvalidRequest {
 			t.Errorf("%q: got status %d and body %s, want 400", request, response.StatusCode, response.body)
 		}
 	}
@@ -89,7 +89,7 @@ func TestRequest_CannotReachLocksOrLeaveTheBasePath(t *testing.T) {
 	} {
 		g := startGateway(t, upstream, func(s *configs.Settings) { s.Upstream.Path = base })
 		for _, target := range targets {
-			if response := g.get(target); response.StatusCode != http.StatusNotFound || response.problem().Code != protocol.CodeNotFound {
+			if response := g.get(target); response.StatusCode != http.StatusNotFound || response.errorResponse().Code != protocol.CodeNotFound {
 				t.Errorf("GET %q: got status %d and body %s, want 404", target, response.StatusCode, response.body)
 			}
 		}

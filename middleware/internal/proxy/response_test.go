@@ -211,7 +211,7 @@ func TestResponse_UpstreamErrorsBecome502(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			response := startGateway(t, c.upstream).get("/secret-path?q=secret-query", "X-Secret: secret-header")
-			if response.StatusCode != http.StatusBadGateway || response.problem().Code != protocol.CodeUpstream || !strings.Contains(response.problem().Text, c.want) {
+			if response.StatusCode != http.StatusBadGateway || response.errorResponse().Code != protocol.CodeUpstream || !strings.Contains(response.errorResponse().Text, c.want) {
 				t.Errorf("got status %d and body %s, want 502 with %q", response.StatusCode, response.body, c.want)
 			}
 			if strings.Contains(response.body, "secret") || response.Header.Get("Content-Type") != "application/json" || len(response.Header.Values(protocol.HeaderRequestID)) != 1 {

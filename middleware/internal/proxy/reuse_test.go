@@ -149,7 +149,7 @@ func TestReuse_RetriesOnlySafeRequests(t *testing.T) {
 					g.get("/") // otherwise the upstream would seem to close each connection after one response
 				}
 				response := g.do(method + " /lost HTTP/1.1\r\nHost: x\r\n" + rest)
-				if response.StatusCode != http.StatusBadGateway || method != "HEAD" && response.problem().Code != protocol.CodeUpstream {
+				if response.StatusCode != http.StatusBadGateway || method != "HEAD" && response.errorResponse().Code != protocol.CodeUpstream {
 					t.Errorf("%s %q, %s connection: got status %d and body %s, want 502", method, rest, connection, response.StatusCode, response.body)
 				}
 				want := 1

@@ -64,7 +64,7 @@ func (rs *routes) describe(header *fasthttp.RequestHeader, r *request.Record) ro
 func (rs *routes) find(q routing.Request) (*route, error) {
 	r, err := rs.table.Match(&q)
 	if err != nil {
-		return nil, apicall.PathProblem(err)
+		return nil, apicall.PathError(err)
 	}
 	if listed := &rs.all[r.Index]; listed.Route == r {
 		return listed, nil

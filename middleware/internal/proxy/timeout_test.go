@@ -32,7 +32,7 @@ func TestResponseTimeout_Returns504(t *testing.T) {
 		"no TLS handshake": strings.Replace(silent, "http:", "https:", 1),
 	} {
 		response := startGateway(t, upstream, withTimeout(100*time.Millisecond)).get("/")
-		if response.StatusCode != http.StatusGatewayTimeout || response.problem().Code != protocol.CodeUpstreamTimeout || !strings.Contains(response.body, "may have processed") {
+		if response.StatusCode != http.StatusGatewayTimeout || response.errorResponse().Code != protocol.CodeUpstreamTimeout || !strings.Contains(response.body, "may have processed") {
 			t.Errorf("%s: got status %d and body %s, want a 504 saying that the upstream may have processed the request", name, response.StatusCode, response.body)
 		}
 	}
@@ -115,7 +115,7 @@ func TestIdleTimeout_EndsStalledClientRequest(t *testing.T) {
 			if c.status == 0 {
 				return
 			}
-			if response := client.read(http.MethodPost); response.StatusCode != c.status || response.problem().Code != protocol.CodeRequestTimeout {
+			if response := client.read(http.MethodPost); response.StatusCode != c.status || response.errorResponse().Code != protocol.CodeRequestTimeout {
 				t.Errorf("stalled upload: got status %d and body %s, want %d", response.StatusCode, response.body, c.status)
 			}
 		})
@@ -269,7 +269,7 @@ func TestMaxConns_QueuedRequestTimesOut(t *testing.T) {
 		return strings.HasPrefix(readHead(client.r), "HTTP/1.1 200 ")
 	})
 	response := g.get("/")
-	if response.StatusCode != http.StatusGatewayTimeout || response.problem().Code != protocol.CodeUpstreamTimeout || !strings.Contains(response.body, "was not sent") {
+	if response.StatusCode != http.StatusGatewayTimeout || response.errorResponse().Code != protocol.CodeUpstreamTimeout || !strings.Contains(response.body, "was not sent") {
 		t.Errorf("queued request: got status %d and body %s, want a 504 saying that it was not sent", response.StatusCode, response.body)
 	}
 }

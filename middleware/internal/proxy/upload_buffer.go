@@ -25,7 +25,7 @@ func (p *Proxy) checkBufferSpace(c *fasthttp.RequestCtx, r *request.Record, rout
 	if header.ContentLength() <= request.SmallBody || !apicall.BuffersBody(route.Route, header) {
 		return nil
 	}
-	return apicall.BufferProblem(p.spool.CheckLength(route.bodyOwner(r), int64(header.ContentLength())), 0)
+	return apicall.BufferError(p.spool.CheckLength(route.bodyOwner(r), int64(header.ContentLength())), 0)
 }
 
 // bodyOwner returns the spool owner for the body of a request to the route.
@@ -81,7 +81,7 @@ func (x *exchange) receiveBody() error {
 	x.buffer = x.proxy.spool.NewBody(x.route.bodyOwner(x.record), &fileDescriptor{x: x})
 	x.upload = x.newUpload()
 	if err := x.upload.fill(x.buffer); err != nil {
-		return apicall.BufferProblem(err, x.elapsed()-began)
+		return apicall.BufferError(err, x.elapsed()-began)
 	}
 	x.upload = nil
 	x.times.body += x.elapsed() - began

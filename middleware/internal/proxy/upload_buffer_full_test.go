@@ -35,7 +35,7 @@ func (g *bufferingGateway) wantAccepted(what, line string, size int, headers ...
 
 func (g *bufferingGateway) wantRefused(what string, r response, reason string) {
 	g.t.Helper()
-	p := r.problem()
+	p := r.errorResponse()
 	isRetryable := r.StatusCode == http.StatusServiceUnavailable && p.Outcome == "not_applied" && r.Header.Get("Retry-After") != ""
 	if !isRetryable || p.Code != eventcode.TooManyUploads || p.Text != reason {
 		g.t.Errorf("%s got %d %v %.200s, want 503 with Retry-After, not_applied and %q", what, r.StatusCode, r.Header, r.body, reason)
@@ -87,7 +87,7 @@ func TestBufferBody_BodyThatCanNeverFitIsTooLarge(t *testing.T) {
 		g.setFreeSpace(16 * mib)
 
 		r := g.do(request)
-		if r.StatusCode != http.StatusRequestEntityTooLarge || r.problem().Code != "payload_too_large" || r.Header.Get("Retry-After") != "" {
+		if r.StatusCode != http.StatusRequestEntityTooLarge || r.errorResponse().Code != "payload_too_large" || r.Header.Get("Retry-After") != "" {
 			t.Errorf("%s: got %d %v %.200s, want 413 payload_too_large without Retry-After", name, r.StatusCode, r.Header, r.body)
 		}
 		if e := g.lastEvent(); !strings.Contains(e.Reason, "TMPDIR") {

@@ -66,7 +66,7 @@ func TestMaxBody_EndsAChunkedBodyAtTheLimit(t *testing.T) {
 		_ = c.Close()
 
 		isWhole := r.StatusCode == http.StatusOK && api == received{size, nil}
-		isReset := r.problem().Code == "payload_too_large" && api.bytes <= limit && errors.Is(api.err, syscall.ECONNRESET)
+		isReset := r.errorResponse().Code == "payload_too_large" && api.bytes <= limit && errors.Is(api.err, syscall.ECONNRESET)
 		if isWhole != (size <= limit) || isReset != (size > limit) {
 			t.Fatalf("sent %d bytes with a limit of %d: the client got %d %s, and the API %d bytes and %v; want all of it or a reset",
 				size, limit, r.StatusCode, r.body, api.bytes, api.err)

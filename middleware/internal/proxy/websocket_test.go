@@ -293,7 +293,7 @@ func TestWebSocket_IsRefusedForSuspendedProject(t *testing.T) {
 	if response := g.get("/", bearer); response.StatusCode != http.StatusOK {
 		t.Errorf("ordinary request: got status %d, want 200", response.StatusCode)
 	}
-	if response := g.get("/", bearer, "Connection: Upgrade", "Upgrade: websocket"); response.StatusCode != http.StatusForbidden || response.problem().Code != protocol.CodeForbidden {
+	if response := g.get("/", bearer, "Connection: Upgrade", "Upgrade: websocket"); response.StatusCode != http.StatusForbidden || response.errorResponse().Code != protocol.CodeForbidden {
 		t.Errorf("WebSocket: got status %d and body %s, want 403", response.StatusCode, response.body)
 	}
 }

@@ -57,7 +57,7 @@ func TestAudit_SummarizesAnonymousFloodsOnlyInTheHistory(t *testing.T) {
 func TestAudit_RecordsReasonForInvalidOrOversizedRequest(t *testing.T) {
 	for _, err := range []error{request.Invalid("The path is ambiguous."), admission.PermitBody(2, &policy.Route{MaxBody: policy.Inherited[int64]{Value: 1}})} {
 		r := request.Record{Event: audit.Event{Operation: audit.Forward, QuotaUsed: 103, QuotaLimit: 1000}}
-		r.SetProblem(request.ToProblem(err))
+		r.SetErrorResponse(request.ToErrorResponse(err))
 		if e := r.MainEvent(); e.Reason != err.Error() || (e.Limit != "" && e.QuotaLimit != 0) {
 			t.Errorf("error %q: got event %+v; want the error as its reason, and no quota numbers from a different limit", err, e)
 		}
@@ -65,12 +65,12 @@ func TestAudit_RecordsReasonForInvalidOrOversizedRequest(t *testing.T) {
 }
 
 func TestAudit_RecordsWhetherAPIGotFailedRequest(t *testing.T) {
-	for _, p := range []*request.Problem{
+	for _, p := range []*request.ErrorResponse{
 		{Status: 502, Code: protocol.CodeUpstream, Text: "The upstream can't be reached; the request was not sent. Try again."},
 		{Status: 504, Code: protocol.CodeUpstreamTimeout, Text: "The upstream did not respond in time; it may have processed the request."},
 	} {
 		r := request.Record{Event: audit.Event{Operation: audit.Forward}}
-		r.SetProblem(p)
+		r.SetErrorResponse(p)
 		if got := r.MainEvent().Reason; got != p.Text {
 			t.Errorf("status %d: got reason %q, want %q", p.Status, got, p.Text)
 		}

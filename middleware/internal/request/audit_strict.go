@@ -32,11 +32,11 @@ const codeAuditUnavailable = "audit_unavailable"
 const longLogWait = MaxFenceAge
 
 var (
-	errForwardUnaudited = &Problem{
+	errForwardUnaudited = &ErrorResponse{
 		Status: fasthttp.StatusServiceUnavailable, Code: codeAuditUnavailable, Outcome: "not_applied",
 		Text: "The gateway can't write its audit log, so the request was not forwarded. Try again.",
 	}
-	errOperationUnaudited = &Problem{
+	errOperationUnaudited = &ErrorResponse{
 		Status: fasthttp.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Outcome: "not_applied",
 		Text: "The gateway can't write its audit log, so the operation was not applied. Try again.",
 	}
@@ -113,7 +113,7 @@ func (r *Record) TriedFirstLine() bool { return r.firstLine.audit != nil }
 func (r *Record) endWithoutBody() {
 	r.Status = fasthttp.StatusBadRequest
 	r.Duration = time.Since(r.Time)
-	r.SetProblem(Invalid("The request body was incomplete."))
+	r.SetErrorResponse(Invalid("The request body was incomplete."))
 
 	a := r.firstLine.audit
 	a.log.AddTo(auditlog.LogOnly, a.forwardedEvent(r, r.firstLine.path))

@@ -26,7 +26,7 @@ var (
 
 const maxHeaderLines = 256 // bounds memory use, since a parsed header is many times larger than its raw line
 
-var errManyLines = &Problem{
+var errManyLines = &ErrorResponse{
 	Status: fiber.StatusRequestHeaderFieldsTooLarge, Code: protocol.CodeHeadersTooLarge,
 	Text: fmt.Sprintf("The request has more than %d headers.", maxHeaderLines),
 }

@@ -27,12 +27,12 @@ const codeKeyUnknown = "key_unknown"
 
 // NotAccepted records a refused credential and returns the error response. If the credential merely can't be verified
 // right now, the status is 503 instead of 401, so that the client retries.
-func (r *Record) NotAccepted(refusal *auth.Refusal) *Problem {
+func (r *Record) NotAccepted(refusal *auth.Refusal) *ErrorResponse {
 	r.Issuer = refusal.Issuer
 	if !refusal.Unavailable {
 		return Unauthorized("Not accepted: " + refusal.Reason + ".")
 	}
-	return &Problem{
+	return &ErrorResponse{
 		Status: fiber.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Outcome: "not_applied",
 		Text:       "Not verified: " + refusal.Reason + ". Try again.",
 		RetryAfter: int64(math.Ceil(refusal.RetryAfter.Seconds())),
@@ -42,9 +42,9 @@ func (r *Record) NotAccepted(refusal *auth.Refusal) *Problem {
 
 var bufferReasons = []string{eventcode.NoDiskSpace, eventcode.TooManyFiles, eventcode.NoTempFile, eventcode.TooLargeToBuffer}
 
-// SetProblem records the error sent to the client. For credential errors, upstream failures, refused bodies and invalid
+// SetErrorResponse records the error sent to the client. For credential errors, upstream failures, refused bodies and invalid
 // lock or API requests, the error text also becomes the audit reason.
-func (r *Record) SetProblem(p *Problem) {
+func (r *Record) SetErrorResponse(p *ErrorResponse) {
 	r.Code = p.Code
 	r.Outcome = p.Outcome
 	r.Limit = p.Limit

@@ -104,7 +104,7 @@ func (w *watchedGateway) send(respond api, method, path string, headers ...strin
 	defer c.ResetUserValues()
 
 	if err := w.forward(c, o.Admission.(*admission.Admission), respond); err != nil { //nolint:errcheck // set by start
-		request.WriteProblem(c, request.ToProblem(err))
+		request.WriteErrorResponse(c, request.ToErrorResponse(err))
 	}
 	o.End(c, r, time.Now())
 	return c.Response.StatusCode()
@@ -126,7 +126,7 @@ func (w *watchedGateway) forward(c *fasthttp.RequestCtx, a *admission.Admission,
 	status := respond(r)
 	codes := map[int]string{eventcode.StatusClientLeft: "client_left", http.StatusBadGateway: protocol.CodeUpstream, http.StatusGatewayTimeout: protocol.CodeUpstreamTimeout}
 	if code, isOwn := codes[status]; isOwn {
-		return &request.Problem{Status: status, Code: code, Text: "No response."}
+		return &request.ErrorResponse{Status: status, Code: code, Text: "No response."}
 	}
 	c.SetStatusCode(status)
 	return nil

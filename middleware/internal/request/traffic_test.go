@@ -38,7 +38,7 @@ func TestStatus_ReportsOnlyFaultsThatAffectCustomers(t *testing.T) {
 	ok := respondWith(http.StatusOK)
 	ownError := func(status int, code string) api {
 		return func(r *request.Record) int {
-			r.SetProblem(&request.Problem{Status: status, Code: code, Text: "An error."})
+			r.SetErrorResponse(&request.ErrorResponse{Status: status, Code: code, Text: "An error."})
 			return status
 		}
 	}
@@ -255,7 +255,7 @@ func TestStatus_RecordsARequestWithoutAllocating(t *testing.T) {
 
 func timeOutWith(cause error) func(*request.Record) int {
 	return func(r *request.Record) int {
-		r.SetProblem(&request.Problem{Code: protocol.CodeUpstreamTimeout, Text: "An error.", Cause: cause})
+		r.SetErrorResponse(&request.ErrorResponse{Code: protocol.CodeUpstreamTimeout, Text: "An error.", Cause: cause})
 		r.Status = http.StatusGatewayTimeout
 		r.RecordForStatus(&fasthttp.RequestCtx{}) // now, because the fixture replaces the error of a 504
 		return r.Status

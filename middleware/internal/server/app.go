@@ -93,7 +93,7 @@ func (o Observer) RecoverPanic(serve fasthttp.RequestHandler) fasthttp.RequestHa
 				if !o.IsOwn(c.Request.Header.RequestURI()) {
 					browser.AllowOrigin(c)
 				}
-				request.WriteProblem(c, request.ToProblem(fmt.Errorf("panic: %v\n%s", value, debug.Stack())))
+				request.WriteErrorResponse(c, request.ToErrorResponse(fmt.Errorf("panic: %v\n%s", value, debug.Stack())))
 			}
 		}()
 		serve(c)

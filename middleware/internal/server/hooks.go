@@ -16,13 +16,13 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 	switch {
 	case !isByHook:
 		browser.AllowOrigin(c)
-		request.WriteProblem(c, request.ForwardingProblem(c, err))
+		request.WriteErrorResponse(c, request.ForwardingError(c, err))
 		return
 	case byHook.IsWritten: // the proxy already set the status and headers
 		c.Response.SetBodyRaw(byHook.Body)
 	default:
 		browser.AllowOrigin(c)
-		request.WriteProblem(c, &request.Problem{Status: byHook.Status, Code: request.CodeOf(byHook), Text: byHook.Text, Cause: byHook.Cause})
+		request.WriteErrorResponse(c, &request.ErrorResponse{Status: byHook.Status, Code: request.CodeOf(byHook), Text: byHook.Text, Cause: byHook.Cause})
 	}
 
 	r := request.RecordOf(c)

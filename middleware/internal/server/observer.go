@@ -87,7 +87,7 @@ func (o Observer) addFixedHeaders(c *fasthttp.RequestCtx) {
 // refuseMalformed responds to a request that could not be parsed.
 func (o Observer) refuseMalformed(c *fasthttp.RequestCtx, err error) {
 	r := o.newRecord(c, request.Headers{RequestID: true}) // the request may have an id, so look for it
-	request.WriteProblem(c, request.ToProblem(parseError(c, err, o.MaxHeader)))
+	request.WriteErrorResponse(c, request.ToErrorResponse(parseError(c, err, o.MaxHeader)))
 	o.addFixedHeaders(c)
 
 	_ = c.SetWriteDeadline(time.Now().Add(clientconn.RequestTimeout)) // replace the TLS handshake's deadline, which may have passed
@@ -156,7 +156,7 @@ func (o Observer) Begin(c *fasthttp.RequestCtx) *request.Record {
 func (o Observer) End(c *fasthttp.RequestCtx, r *request.Record, now time.Time) {
 	// Never tell a client that it holds a lease that may already have expired.
 	if !r.LeaseEnd.IsZero() && !now.Before(r.LeaseEnd) {
-		request.WriteProblem(c, request.Unavailable(request.ErrLeaseEnded))
+		request.WriteErrorResponse(c, request.Unavailable(request.ErrLeaseEnded))
 	}
 
 	r.Status = c.Response.StatusCode()

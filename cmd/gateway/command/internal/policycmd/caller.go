@@ -119,8 +119,8 @@ func (s *sender) atLocks() string {
 // verdict formats the result of a permission check as a sentence. The why argument is an optional phrase such as
 // " because of route /admin on line 7".
 func verdict(err error, why string) string {
-	if problem, ok := errors.AsType[*middleware.Problem](err); ok {
-		return fmt.Sprintf("It gets %d%s. %s", problem.Status, why, problem.Text)
+	if refusal, ok := errors.AsType[*middleware.ErrorResponse](err); ok {
+		return fmt.Sprintf("It gets %d%s. %s", refusal.Status, why, refusal.Text)
 	}
 	return "It is allowed" + why + "."
 }

@@ -25,10 +25,10 @@ import (
 
 // Errors that can end an exchange. All requests share these values, so never modify them.
 var (
-	errClientLeft = &request.Problem{
+	errClientLeft = &request.ErrorResponse{
 		Status: eventcode.StatusClientLeft, Code: "client_left", Text: "The client closed the connection before the response was sent.",
 	}
-	errTooManyUploads = &request.Problem{
+	errTooManyUploads = &request.ErrorResponse{
 		Status: http.StatusServiceUnavailable, Code: eventcode.TooManyUploads, Outcome: "not_applied", RetryAfter: 1,
 		Text: "Too many HTTP/2 uploads are in progress, so the request was not forwarded. Try again, or use HTTP/1.1.",
 	}
@@ -59,8 +59,8 @@ var (
 	errLeaseUnconfirmed = errors.New("lease not confirmed during the upload")
 )
 
-// problem converts the error from a failed exchange into the error returned to the client.
-func (x *exchange) problem(err error) error {
+// errorResponse converts the error from a failed exchange into the error returned to the client.
+func (x *exchange) errorResponse(err error) error {
 	cause := x.lifetime.OnCancel(nil) // why the exchange was cancelled; nil if it wasn't
 
 	// If the response timeout expired before the request could be sent, err is more informative than the timeout.
@@ -77,8 +77,8 @@ func (x *exchange) problem(err error) error {
 		return errIncompleteBody
 	}
 
-	if problem, ok := errors.AsType[*request.Problem](err); ok {
-		return problem
+	if errorResponse, ok := errors.AsType[*request.ErrorResponse](err); ok {
+		return errorResponse
 	}
 
 	switch _, isLateCORS := errors.AsType[*lateCORSError](err); {
@@ -130,8 +130,8 @@ func whyUnreachable(err error) string {
 
 // isClientsFault reports whether the client caused a cancellation, for example with a disconnect or a bad upload.
 func isClientsFault(cause error) bool {
-	if problem, ok := errors.AsType[*request.Problem](cause); ok {
-		return problem.Status < http.StatusInternalServerError
+	if errorResponse, ok := errors.AsType[*request.ErrorResponse](cause); ok {
+		return errorResponse.Status < http.StatusInternalServerError
 	}
 	return isClientTooSlow(cause)
 }
@@ -143,10 +143,10 @@ func isClientTooSlow(err error) bool {
 	return errors.Is(err, os.ErrDeadlineExceeded) && !fromUpstream
 }
 
-func upstreamUnavailable(text string, cause error) *request.Problem {
-	return &request.Problem{Status: http.StatusBadGateway, Code: protocol.CodeUpstream, Text: text, Cause: cause}
+func upstreamUnavailable(text string, cause error) *request.ErrorResponse {
+	return &request.ErrorResponse{Status: http.StatusBadGateway, Code: protocol.CodeUpstream, Text: text, Cause: cause}
 }
 
-func upstreamTimeout(text string, cause error) *request.Problem {
-	return &request.Problem{Status: http.StatusGatewayTimeout, Code: protocol.CodeUpstreamTimeout, Text: text, Cause: cause}
+func upstreamTimeout(text string, cause error) *request.ErrorResponse {
+	return &request.ErrorResponse{Status: http.StatusGatewayTimeout, Code: protocol.CodeUpstreamTimeout, Text: text, Cause: cause}
 }

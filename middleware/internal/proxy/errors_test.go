@@ -19,7 +19,7 @@ import (
 
 // A dial timeout is either os.ErrDeadlineExceeded or context.DeadlineExceeded, depending on a race in package net, so
 // this can't be tested reliably with a real connection.
-func TestProblem_UpstreamTimeoutIsNotBlamedOnClient(t *testing.T) {
+func TestErrorResponse_UpstreamTimeoutIsNotBlamedOnClient(t *testing.T) {
 	timeout := &net.OpError{Op: "dial", Net: "tcp", Err: os.ErrDeadlineExceeded}
 	for name, c := range map[string]struct {
 		step  error
@@ -30,20 +30,20 @@ func TestProblem_UpstreamTimeoutIsNotBlamedOnClient(t *testing.T) {
 		"second connection": {errUnsent, true, "may have processed"},
 		"response":          {errNoResponse, true, "may have processed"},
 	} {
-		got := (&exchange{sendStarted: c.begun}).problem(fmt.Errorf("%w: %w", c.step, timeout))
+		got := (&exchange{sendStarted: c.begun}).errorResponse(fmt.Errorf("%w: %w", c.step, timeout))
 
-		problem, ok := errors.AsType[*request.Problem](got)
-		if !ok || problem.Status != http.StatusBadGateway || !strings.Contains(problem.Text, c.want) {
+		errorResponse, ok := errors.AsType[*request.ErrorResponse](got)
+		if !ok || errorResponse.Status != http.StatusBadGateway || !strings.Contains(errorResponse.Text, c.want) {
 			t.Errorf("timeout of the %s: got %v, want 502 with %q", name, got, c.want)
 		}
 	}
 
-	if got := (&exchange{sendStarted: true}).problem(timeout); !errors.Is(got, fiber.ErrRequestTimeout) {
+	if got := (&exchange{sendStarted: true}).errorResponse(timeout); !errors.Is(got, fiber.ErrRequestTimeout) {
 		t.Errorf("client timeout: got %v, want 408", got)
 	}
 }
 
-func TestProblem_SaysWhyTheUpstreamIsUnreachable(t *testing.T) {
+func TestErrorResponse_SaysWhyTheUpstreamIsUnreachable(t *testing.T) {
 	const host = "api.internal"
 	dial := func(err error) error { return &net.OpError{Op: "dial", Net: "tcp", Err: err} }
 	for _, c := range []struct {
@@ -60,7 +60,7 @@ func TestProblem_SaysWhyTheUpstreamIsUnreachable(t *testing.T) {
 		{io.EOF, "reached (connection closed);"},
 		{errors.New(host), "reached;"},
 	} {
-		got := (&exchange{}).problem(fmt.Errorf("%w: %w", errUnsent, c.cause)).Error()
+		got := (&exchange{}).errorResponse(fmt.Errorf("%w: %w", errUnsent, c.cause)).Error()
 		if want := "The upstream can't be " + c.want + " the request was not sent. Try again."; got != want {
 			t.Errorf("connecting failed with %q: got %q, want %q", c.cause, got, want)
 		}

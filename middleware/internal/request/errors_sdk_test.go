@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/middleware/internal/requesttest"
 )
 
-func TestProblem_UsesSDKFormatOnlyForForwardedRequests(t *testing.T) {
+func TestErrorResponse_UsesSDKFormatOnlyForForwardedRequests(t *testing.T) {
 	const flat = `{"error":"No.","code":"forbidden"`
 	const nested = `{"error":{"message":"No.","type":"forbidden","code":"forbidden"},"code":"forbidden"`
 	for _, row := range []struct{ operation, format, wantBody, wantID string }{
@@ -27,7 +27,7 @@ func TestProblem_UsesSDKFormatOnlyForForwardedRequests(t *testing.T) {
 		r.SetAdmitter(&admission.Admission{Policy: func() *policy.Policy { return parsed }})
 
 		c := requesttest.RequestFrom("192.0.2.1", r)
-		request.WriteProblem(c, request.Forbidden("No."))
+		request.WriteErrorResponse(c, request.Forbidden("No."))
 		if body := string(c.Response.Body()); body != row.wantBody {
 			t.Errorf("the %s error for %s is %s, want %s", row.format, row.operation, body, row.wantBody)
 		}
@@ -39,10 +39,10 @@ func TestProblem_UsesSDKFormatOnlyForForwardedRequests(t *testing.T) {
 	}
 }
 
-func TestProblem_KeepsRequestIDSetByAHook(t *testing.T) {
+func TestErrorResponse_KeepsRequestIDSetByAHook(t *testing.T) {
 	c := requesttest.RequestFrom("192.0.2.1", &request.Record{Event: audit.Event{RequestID: "id", Operation: audit.Forward}})
 	c.Response.Header.Set("X-Request-Id", "hook-7")
-	request.WriteProblem(c, request.Forbidden("No."))
+	request.WriteErrorResponse(c, request.Forbidden("No."))
 
 	requesttest.WantIDs(t, &c.Response.Header, "hook-7", "id")
 }

@@ -22,8 +22,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// Problem is the error sent to the client. Its JSON is the response body.
-type Problem struct {
+// ErrorResponse is the error sent to the client. Its JSON is the response body.
+type ErrorResponse struct {
 	Status int    `json:"-"`
 	Text   string `json:"error"` // human-readable explanation; never quotes a credential
 	Code   string `json:"code"`
@@ -49,33 +49,33 @@ type Problem struct {
 	StaleFence *Fence        `json:"-"` // the check that aborted an upload with lease_ended; used for the audit event
 }
 
-func (p *Problem) Error() string { return p.Text }
-func (p *Problem) Unwrap() error { return p.Cause }
+func (p *ErrorResponse) Error() string { return p.Text }
+func (p *ErrorResponse) Unwrap() error { return p.Cause }
 
-// Invalid returns a [Problem] with status 400 and the given text.
-func Invalid(text string) *Problem {
-	return &Problem{Status: fiber.StatusBadRequest, Code: protocol.CodeInvalidRequest, Text: text}
+// Invalid returns an [ErrorResponse] with status 400 and the given text.
+func Invalid(text string) *ErrorResponse {
+	return &ErrorResponse{Status: fiber.StatusBadRequest, Code: protocol.CodeInvalidRequest, Text: text}
 }
 
-// Unauthorized returns a [Problem] with status 401 and the given text.
-func Unauthorized(text string) *Problem {
-	return &Problem{Status: fiber.StatusUnauthorized, Code: protocol.CodeUnauthorized, Text: text}
+// Unauthorized returns an [ErrorResponse] with status 401 and the given text.
+func Unauthorized(text string) *ErrorResponse {
+	return &ErrorResponse{Status: fiber.StatusUnauthorized, Code: protocol.CodeUnauthorized, Text: text}
 }
 
-// Forbidden returns a [Problem] with status 403 and the given text.
-func Forbidden(text string) *Problem {
-	return &Problem{Status: fiber.StatusForbidden, Code: protocol.CodeForbidden, Text: text}
+// Forbidden returns an [ErrorResponse] with status 403 and the given text.
+func Forbidden(text string) *ErrorResponse {
+	return &ErrorResponse{Status: fiber.StatusForbidden, Code: protocol.CodeForbidden, Text: text}
 }
 
 // ErrShuttingDown refuses an API request that arrives too late to be billed and audited.
-var ErrShuttingDown = &Problem{
+var ErrShuttingDown = &ErrorResponse{
 	Status: fiber.StatusServiceUnavailable, Code: eventcode.ShuttingDown, Outcome: "not_applied", RetryAfter: 1,
 	Text: "The gateway is shutting down, so the request was not forwarded. Try again.",
 }
 
 // Unavailable returns the 503 error for a failed store call.
-func Unavailable(err error) *Problem {
-	p := &Problem{
+func Unavailable(err error) *ErrorResponse {
+	p := &ErrorResponse{
 		Status: fiber.StatusServiceUnavailable, Code: protocol.CodeUnavailable, Cause: err, Outcome: "unknown",
 		Text: "The lock service failed or did not respond in time, so the operation may have been applied. " +
 			"It's safe to retry with the same lock token, but check who holds the lock before you retry a force release.",
@@ -90,9 +90,9 @@ func Unavailable(err error) *Problem {
 	return p
 }
 
-// ProblemByStatus maps the statuses of Fiber and fasthttp errors to responses. The original messages aren't used
+// ErrorByStatus maps the statuses of Fiber and fasthttp errors to responses. The original messages aren't used
 // because they would quote the request.
-var ProblemByStatus = map[int]Problem{
+var ErrorByStatus = map[int]ErrorResponse{
 	fiber.StatusBadRequest: {Status: 400, Code: protocol.CodeInvalidRequest, Text: "The request is not valid HTTP."},
 	fiber.StatusNotFound: {Status: 404, Code: protocol.CodeNotFound,
 		Text: "Not found. Lock endpoints are exactly /locks/{key} and /locks/{key}/lease."},
@@ -104,54 +104,54 @@ var ProblemByStatus = map[int]Problem{
 }
 
 // HeadersTooLarge returns the 431 error for a request head of more than limit bytes.
-func HeadersTooLarge(limit int) *Problem {
-	return &Problem{
+func HeadersTooLarge(limit int) *ErrorResponse {
+	return &ErrorResponse{
 		Status: fiber.StatusRequestHeaderFieldsTooLarge, Code: protocol.CodeHeadersTooLarge,
 		Text: fmt.Sprintf("The request line and headers are larger than %d bytes.", limit),
 	}
 }
 
-// ToProblem converts an error to a response. The details of an unexpected error go only to the log.
-func ToProblem(err error) *Problem {
-	if p, ok := errors.AsType[*Problem](err); ok {
+// ToErrorResponse converts an error to a response. The details of an unexpected error go only to the log.
+func ToErrorResponse(err error) *ErrorResponse {
+	if p, ok := errors.AsType[*ErrorResponse](err); ok {
 		return p
 	}
 	if reported, ok := errors.AsType[*fiber.Error](err); ok {
-		if p, ok := ProblemByStatus[reported.Code]; ok {
+		if p, ok := ErrorByStatus[reported.Code]; ok {
 			return &p
 		}
 	}
-	return &Problem{
+	return &ErrorResponse{
 		Status: fiber.StatusInternalServerError, Code: protocol.CodeInternal, Cause: err,
 		Text: "The gateway failed to handle this request; see the gateway's log for this request id.",
 	}
 }
 
-// ForwardingProblem is like ToProblem, for an error from the proxy. When the gateway forwards to an API, a 404 mentions
+// ForwardingError is like ToErrorResponse, for an error from the proxy. When the gateway forwards to an API, a 404 mentions
 // the lock endpoints only if a lock token or the path suggests a lock client with the wrong URL.
-func ForwardingProblem(c *fasthttp.RequestCtx, err error) *Problem {
+func ForwardingError(c *fasthttp.RequestCtx, err error) *ErrorResponse {
 	isForAPI := RecordOf(c).Operation == telemetry.Forward && len(c.Request.Header.Peek(protocol.HeaderLockToken)) == 0
-	_, isProblem := errors.AsType[*Problem](err)
-	if !isProblem && isForAPI && errors.Is(err, fiber.ErrNotFound) && !strings.Contains(string(c.Path())+"/", "/locks/") {
-		return &Problem{Status: fiber.StatusNotFound, Code: protocol.CodeNotFound, Text: "Not found. The gateway doesn't forward this path to an API."}
+	_, isErrorResponse := errors.AsType[*ErrorResponse](err)
+	if !isErrorResponse && isForAPI && errors.Is(err, fiber.ErrNotFound) && !strings.Contains(string(c.Path())+"/", "/locks/") {
+		return &ErrorResponse{Status: fiber.StatusNotFound, Code: protocol.CodeNotFound, Text: "Not found. The gateway doesn't forward this path to an API."}
 	}
-	return ToProblem(err)
+	return ToErrorResponse(err)
 }
 
 // WriteError sends an error. It is Fiber's ErrorHandler.
 func WriteError(c *fiber.Ctx, err error) error {
-	WriteProblem(c.Context(), ToProblem(err))
+	WriteErrorResponse(c.Context(), ToErrorResponse(err))
 	return nil
 }
 
-// WriteProblem writes p as the response and logs its cause.
-func WriteProblem(c *fasthttp.RequestCtx, p *Problem) {
+// WriteErrorResponse writes p as the response and logs its cause.
+func WriteErrorResponse(c *fasthttp.RequestCtx, p *ErrorResponse) {
 	if c.RequestBodyStream() != nil { // the client may still be sending the body
 		clientconn.SetUnread(c.Conn(), true)
 	}
 
 	r := RecordOf(c)
-	r.SetProblem(p)
+	r.SetErrorResponse(p)
 	if p.Cause != nil {
 		r.Log.Log(r.Context, logLevel(p.Cause), "request failed", "request_id", r.RequestID, "code", p.Code, "error", p.Cause)
 	}
@@ -180,8 +180,8 @@ func WriteProblem(c *fasthttp.RequestCtx, p *Problem) {
 	}
 
 	body, _ := json.Marshal(struct {
-		Error any `json:"error"` // shadows Problem's "error" field
-		*Problem
+		Error any `json:"error"` // shadows ErrorResponse's "error" field
+		*ErrorResponse
 		Job       *JobBody `json:"job,omitempty"`
 		RequestID string   `json:"request_id,omitempty"`
 	}{r.errorField(p), p, p.Job, requestID}) // can't fail: all fields are plain data

@@ -41,8 +41,8 @@ type nestedError struct {
 	Code    string `json:"code"`
 }
 
-// errorField returns the "error" field of a response body: either the problem's text or a nestedError.
-func (r *Record) errorField(p *Problem) any {
+// errorField returns the "error" field of a response body: either the error's text or a nestedError.
+func (r *Record) errorField(p *ErrorResponse) any {
 	if r.Operation == telemetry.Forward && r.admitter != nil && r.admitter.CurrentPolicy().NestsErrors() {
 		return nestedError{Message: p.Text, Type: p.Code, Code: p.Code}
 	}
