@@ -107,6 +107,7 @@ func TestExpiredReservation_WarnsInStatus(t *testing.T) {
 			return failingRenewals{s}, err
 		},
 	})
+	r.app.Use(r.Handler())
 	r.app.Get("/", r.Guard(), func(c *fiber.Ctx) error {
 		time.Sleep(ratestore.ReservationLifetime)
 		return teapot(c)

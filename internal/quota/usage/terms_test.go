@@ -149,7 +149,7 @@ func TestTerms_GatewayThatIsFrozenAtTheEndOfTheMonthIsNotServing(t *testing.T) {
 }
 
 func TestTerms_GatewayThatIsCutOffAtTheEndOfTheMonthIsServing(t *testing.T) {
-	inBubble(t, func(t *testing.T, s *server) {
+	inBubble(t, func(_ *testing.T, s *server) {
 		time.Sleep(time.Until(at("2000-01-31 23:50")))
 		m := s.gateway()
 		m.SetTerms(onPro)
