@@ -22,7 +22,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// safeDefault is something that whoever sets nothing can rely on, in the proxy and in an app.
+// safeDefault is a protection that the proxy and apps must both provide without any configuration.
 type safeDefault struct {
 	name string
 	try  func(t *testing.T, r role) (got string)

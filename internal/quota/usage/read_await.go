@@ -16,7 +16,7 @@ const (
 // AwaitWrites waits for the other gateways to write the last usage of a time range that ended moments ago, and leaves
 // the caller time for a read. If it gives up, [Meter.Read] reports what is missing as a temporary gap.
 func (m *Meter) AwaitWrites(ctx context.Context, until time.Time) {
-	until = ceiling(Hour, until) // as in a Query
+	until = ceiling(Hour, until) // a Query rounds its end up in the same way
 	giveUp := until.Add(maxAwait)
 	if deadline, ok := ctx.Deadline(); ok {
 		giveUp = earlier(giveUp, deadline.Add(-flushTimeout))

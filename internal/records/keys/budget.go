@@ -16,7 +16,7 @@ import (
 // Budget is an issued or adopted key's own limits, and what the key has used of them.
 type Budget struct {
 	Limits map[string]int64 `json:"limits,omitempty"`
-	Used   map[string]int64 `json:"used,omitempty"` // by the names of the daily and monthly quotas; nil if unknown
+	Used   map[string]int64 `json:"used,omitempty"` // usage of each daily and monthly quota, keyed by the limit's name; nil if unknown
 }
 
 // LimitsText returns the budget in words, like "60 requests per minute, 412 of 500 credits this month".
