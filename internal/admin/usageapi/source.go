@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -109,10 +108,10 @@ func (s Source) withNames(ctx context.Context, q Query, result usage.Result) rep
 // billOf turns a month's usage into its bill. It fails if a later attempt could give a better bill, because an invoice
 // is hard to take back. The current month's bill is never final, so usage that has yet to arrive is only a gap in it.
 func (s Source) billOf(ctx context.Context, q Query, result usage.Result) (bill report, err error) {
-	hasEnded := !q.Until.After(time.Now())
-	if i := slices.IndexFunc(result.Gaps, usage.Gap.IsTemporary); hasEnded && i >= 0 {
-		reason := strings.TrimSuffix(result.Gaps[i].String(), ".")
-		return report{}, errors.New("a bill waits for all usage, for up to an hour after a crash: " + reason)
+	if hasEnded := !q.Until.After(time.Now()); hasEnded {
+		if err := result.CheckFinal("a bill"); err != nil {
+			return report{}, err
+		}
 	}
 
 	terms := monthTerms{start: q.Since, end: q.Until, file: result.Terms, isRecorded: len(result.Terms) > 0}

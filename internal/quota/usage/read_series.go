@@ -2,10 +2,7 @@ package usage
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 )
 
@@ -59,9 +56,8 @@ func (m *Meter) readRange(ctx context.Context, q Query, now time.Time) (Result, 
 
 	m.AwaitWrites(ctx, q.Until)
 	result, err := m.Read(ctx, q)
-	if i := slices.IndexFunc(result.Gaps, Gap.IsTemporary); i >= 0 {
-		return Result{}, errors.New("a range that has ended waits for all usage, for up to an hour after a crash: " +
-			strings.TrimSuffix(result.Gaps[i].String(), "."))
+	if err := result.CheckFinal("a range that has ended"); err != nil {
+		return Result{}, err
 	}
 	return result, err
 }
