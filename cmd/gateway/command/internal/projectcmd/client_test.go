@@ -49,6 +49,19 @@ func TestManager_SendsNoWritesUpstreamIfGatewayHasNoRegistry(t *testing.T) {
 	}
 }
 
+func TestManager_NamesTheSettingThatAnAppLacks(t *testing.T) {
+	for status, body := range map[int]string{
+		http.StatusForbidden: `{"code":"forbidden","error":"This project is not in the policy."}`,
+		http.StatusNotFound:  "Cannot GET /registry/projects",
+	} {
+		s := clitest.TerminalAt(t, app, func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(status)
+			fmt.Fprint(w, body)
+		})
+		s.Fails("project list", "GATEWAY_REGISTRY_MANAGERS")
+	}
+}
+
 func TestManager_ReportsThatItsOwnProjectIsBlocked(t *testing.T) {
 	_, s := clitest.StartRegistry(t, app, map[string]string{"GATEWAY_POLICY_FILE": clitest.WritePolicy(t, "projects: {"+devdata.Project.String()+": {suspended: fully}}")})
 	s.FailsWithout("needs a registry", "project show acme", "This project is suspended")
