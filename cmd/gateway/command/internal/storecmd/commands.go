@@ -18,6 +18,7 @@ var Commands = []cli.Command{
 		Action:  cli.WithFlags((*copyFlags).declare, storeCopy),
 		Summary: "copy leases and usage to another store or a backup; stop the gateways first",
 		Example: "gateway store copy bolt://gateway-data/locks.db env:NEW_STORE",
+		Details: storeCopyDetails,
 		Variables: slices.Concat([]cli.Variable{
 			{Name: "NAME", Meaning: "URL of a store passed as env:NAME"},
 			{Name: "GATEWAY_AUDIT_HISTORY", Meaning: "server that holds usage and the job and key lists, if they're kept outside the store"},
@@ -61,6 +62,11 @@ var Commands = []cli.Command{
 }
 
 var standbyVariable = cli.Variable{Name: "GATEWAY_POSTGRES_REQUIRE_STANDBY", Meaning: "whether to fail without a synchronous standby"}
+
+const storeCopyDetails = `
+The copy also includes the job and key lists, the revoked keys that the store
+remembers and its record of the settings in use. It leaves out the registry.
+`
 
 const registryImportDetails = `
 The import is atomic and idempotent. If the registry is a local file, stop its
