@@ -11,12 +11,17 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/policy/limitdef"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
+// keyLimits matches the limits that a key can have.
+var keyLimits = strings.Join(limitdef.KeyFields[:], "|")
+
 var (
 	projectFields = regexp.MustCompile(`^(name|plan|suspended|burst|[a-z]+(_[a-z0-9]+)+)$`) // the last form covers the other limits
-	keyFields     = regexp.MustCompile(`^(label|role|permissions|expires_at|sha256)$`)
+	keyFields     = regexp.MustCompile(`^(label|role|permissions|expires_at|sha256|` + keyLimits + `)$`)
+	updateFields  = regexp.MustCompile(`^(label|permissions|expires_at|` + keyLimits + `)$`)
 )
 
 // registryBodyCases are the calls that take a body. The path is relative to a project, and KEY stands for its key's id.
@@ -28,7 +33,10 @@ var registryBodyCases = []struct {
 	{method: "PATCH", example: `{"suspended": "fully", "plan": null, "requests_per_minute": "unlimited"}`, fields: projectFields},
 	{method: "POST", path: "/keys", example: `{"label": "ci", "permissions": ["orders"], "expires_at": "2099-01-01T00:00:00Z"}`, fields: keyFields},
 	{method: "POST", path: "/keys", example: `{"sha256": "HASH", "role": "anon"}`, fields: keyFields},
-	{method: "PATCH", path: "/keys/KEY", example: `{"expires_at": "2099-01-01T00:00:00+01:00"}`, fields: regexp.MustCompile(`^expires_at$`)},
+	{method: "POST", path: "/keys", example: `{"credits_per_month": 500, "requests_per_minute": "unlimited"}`, fields: keyFields},
+	{method: "PATCH", path: "/keys/KEY", example: `{"expires_at": "2099-01-01T00:00:00+01:00"}`, fields: updateFields},
+	{method: "PATCH", path: "/keys/KEY", example: `{"label": "ci", "permissions": ["orders"]}`, fields: updateFields},
+	{method: "PATCH", path: "/keys/KEY", example: `{"requests_per_day": 5, "credits_per_month": null}`, fields: updateFields},
 }
 
 // FuzzRegistryBodies checks that a malformed body gets a 4xx, that a refused call changes nothing, and that the project
