@@ -54,9 +54,6 @@ func FuzzReadExport(f *testing.F) {
 		var file strings.Builder
 		writer := csv.NewWriter(&file)
 		writer.Comma = rune(separators[int(separator)%len(separators)])
-		if labels := first + second; strings.Contains(labels, "\n") && strings.ContainsAny(labels, "\t|") {
-			return // such a label can look like rows from a database shell; see readRecords
-		}
 		if err := writer.WriteAll(table); err != nil {
 			t.Fatal(err)
 		}

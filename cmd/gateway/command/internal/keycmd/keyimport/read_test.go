@@ -108,10 +108,26 @@ func TestRead_ErrorsGiveLineNumberWithoutRevealingKey(t *testing.T) {
 
 func TestRead_KeepsRowsBetweenStrayQuotes(t *testing.T) {
 	for _, title := range []string{"", "Keys\n"} {
-		for _, last := range []string{`27"`, `the "last" one`} {
-			rows, err := read(title + "project\tkey\tlabel\trevoked\na\tKEY1\t\"old\t1\nb\tKEY2\t\t1\nc\tKEY3\t" + last + "\t1\n")
-			if err != nil || len(rows) != 3 || *rows[2].adoption.Label != last {
-				t.Errorf("with the title %q and the label %s: got %d rows and %v, want 3 rows with their labels", title, last, len(rows), err)
+		for _, last := range []struct{ project, label string }{{`c"`, "27"}, {"c", `the "last" one`}} {
+			rows, err := read(title + "project\tkey\tlabel\trevoked\na\tKEY1\t\"old\t1\nb\tKEY2\t\t1\n" + last.project + "\tKEY3\t" + last.label + "\t1\n")
+			if err != nil || len(rows) != 3 || *rows[2].adoption.Label != last.label {
+				t.Errorf("with the title %q and the last row %v: got %d rows and %v, want 3 rows with their labels", title, last, len(rows), err)
+			}
+		}
+	}
+}
+
+// Read as plain text, the first file gives a's key to b. Read as CSV, the second gives c's state to a and loses two keys.
+func TestRead_RefusesFileWithTwoReadings(t *testing.T) {
+	for _, rows := range []string{
+		"a|\"x|KEY2|0\nb|y\"|KEY1|0\n",
+		"a|\"old|KEY1|1\nb||KEY2|1\nc|27\"|KEY3|0\n",
+	} {
+		for _, saved := range []*strings.Replacer{strings.NewReplacer(), strings.NewReplacer("|", "\t"), strings.NewReplacer("\n", "\r")} {
+			file := saved.Replace("project|label|key|revoked\n" + rows)
+			got, err := read(file)
+			if text := explain(err); len(got) != 0 || !strings.Contains(text, "line 2") || !strings.Contains(text, "commas") {
+				t.Errorf("reading %q gave %d rows and %s, want no rows, and advice for line 2 to use commas", file, len(got), text)
 			}
 		}
 	}

@@ -35,17 +35,28 @@ func readRecords(text string) ([]record, error) {
 		return records, err
 	}
 
-	// Two stray quotes can happen to form valid CSV, turning all the rows between them into one cell.
 	plain := splitPlainly(text, separator)
-	_, plainTable := cutTitles(plain)
-	_, csvTable := cutTitles(records)
-
-	isRagged := slices.ContainsFunc(plainTable, func(r record) bool { return len(r.cells) != len(plainTable[0].cells) })
-	swallowsRows := !isRagged && slices.ContainsFunc(csvTable, record.spansLines)
-	if err != nil || swallowsRows {
+	if err != nil {
 		return plain, nil //nolint:nilerr // the error only shows that the file isn't CSV
 	}
-	return records, nil
+
+	// Two stray quotes can form valid CSV that turns the rows between them into one cell, and a quoted cell can hold
+	// text that looks like rows. If both readings line up, a wrong guess could give a key to another project.
+	_, plainTable := cutTitles(plain)
+	_, csvTable := cutTitles(records)
+	spanning := slices.IndexFunc(csvTable, record.spansLines)
+	switch {
+	case spanning < 0 || isRagged(plainTable):
+		return records, nil
+	case isRagged(csvTable):
+		return plain, nil
+	}
+	return nil, Mistakes{{csvTable[spanning].line, errors.New("a quote starts either a cell with line breaks or several rows; export the file as CSV with commas")}}
+}
+
+// isRagged reports whether a table's rows have different numbers of cells.
+func isRagged(table []record) bool {
+	return slices.ContainsFunc(table, func(r record) bool { return len(r.cells) != len(table[0].cells) })
 }
 
 func (r record) spansLines() bool {
