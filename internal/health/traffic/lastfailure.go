@@ -27,8 +27,8 @@ func (l *lastFailures) note(r *Request) {
 	}
 }
 
-// Unrecovered returns the route and time of the latest failure within span on a watched route that hasn't succeeded
-// since. The time is zero if there is none. Calling it doesn't affect whether a route counts as failing.
+// Unrecovered returns the watched route that failed most recently and hasn't succeeded since, and when it failed. If no
+// such route failed within span, it returns the zero time. It doesn't change which routes count as failing.
 func (m *Monitor) Unrecovered(span time.Duration) (displayName string, at time.Time) {
 	for route, isWatched := range m.watchedRoutes() {
 		value, _ := m.lastFailures.byRoute.Load(route)

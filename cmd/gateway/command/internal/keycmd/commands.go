@@ -120,8 +120,8 @@ Use UTF-8, or UTF-16 with a BOM, separated by commas, semicolons, tabs or |.
 NULL and \N count as empty. With tabs or |, quotes can be left unescaped, as in
 the output of mariadb --batch --raw. Such an export escapes nothing, so strip
 tabs and line breaks from customer-supplied text in your query. Otherwise a
-customer could inject rows. If a quote could start either a cell with line
-breaks or several rows, the file is refused.
+customer could inject rows. A file is refused if quoted text in it could be
+either one multi-line cell or several rows.
 `
 
 const keyListDetails = `

@@ -118,7 +118,7 @@ func TestRead_KeepsRowsBetweenStrayQuotes(t *testing.T) {
 }
 
 // Read as plain text, the first file gives a's key to b. Read as CSV, the second gives c's state to a and loses two keys.
-func TestRead_RefusesFileWithTwoReadings(t *testing.T) {
+func TestRead_RefusesAmbiguousFile(t *testing.T) {
 	for _, rows := range []string{
 		"a|\"x|KEY2|0\nb|y\"|KEY1|0\n",
 		"a|\"old|KEY1|1\nb||KEY2|1\nc|27\"|KEY3|0\n",

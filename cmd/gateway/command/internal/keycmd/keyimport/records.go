@@ -51,7 +51,7 @@ func readRecords(text string) ([]record, error) {
 	case isRagged(csvTable):
 		return plain, nil
 	}
-	return nil, Mistakes{{csvTable[spanning].line, errors.New("a quote starts either a cell with line breaks or several rows; export the file as CSV with commas")}}
+	return nil, Mistakes{{csvTable[spanning].line, errors.New("the quoted text could be one multi-line cell or several rows; export the file as CSV with commas")}}
 }
 
 // isRagged reports whether a table's rows have different numbers of cells.
