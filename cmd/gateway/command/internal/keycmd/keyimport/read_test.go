@@ -117,6 +117,37 @@ func TestRead_KeepsRowsBetweenStrayQuotes(t *testing.T) {
 	}
 }
 
+// A database shell prints labels as they are, so two labels' quotes can enclose whole rows.
+func TestRead_NeverMergesRowsOfUnquotedExport(t *testing.T) {
+	labels := []string{`"`, `"old`, `27"`, "x", "x|y", "x\ny"}
+	for _, layout := range []string{"label|project|key|revoked", "project|label|key|revoked", "project|key|revoked|label"} {
+		row := func(project, label, revoked string) string {
+			return strings.NewReplacer("project", project, "label", label, "key", "KEY"+project, "revoked", revoked).Replace(layout) + "\n"
+		}
+		for _, first := range labels {
+			for _, second := range labels {
+				for _, third := range labels {
+					piped := layout + "\n" + row("a", first, "0") + row("b", second, "0") + row("c", third, "1")
+					for _, file := range []string{piped, strings.ReplaceAll(piped, "|", "\t")} {
+						if rows, err := read(file); err == nil && len(rows) != 3 {
+							t.Errorf("reading %q gave %d rows, want 3 rows or an error", file, len(rows))
+						}
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestRead_AcceptsMultilineCellWithTooFewSeparatorsForARow(t *testing.T) {
+	for _, label := range []string{"one\ntwo", "eu|us\nasia", "eu|us|asia\n"} {
+		file := "project|key|label|revoked\na|KEY1|\"" + label + "\"|1\nb|KEY2||0\n"
+		if rows, err := read(file); err != nil || len(rows) != 2 {
+			t.Errorf("reading %q gave %d rows and %s, want 2 rows", file, len(rows), explain(err))
+		}
+	}
+}
+
 // Read as plain text, the first file gives a's key to b. Read as CSV, the second gives c's state to a and loses two keys.
 func TestRead_RefusesAmbiguousFile(t *testing.T) {
 	for _, rows := range []string{

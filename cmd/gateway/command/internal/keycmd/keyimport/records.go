@@ -15,6 +15,10 @@ import (
 type record struct {
 	line  int
 	cells []string
+
+	// multilineSeparators counts the separators in a record that spans several lines, including those in quotes. It's
+	// zero for any other record.
+	multilineSeparators int
 }
 
 // separatorHint matches a leading "sep=" line, which tells Excel which separator the file uses.
@@ -41,17 +45,16 @@ func readRecords(text string) ([]record, error) {
 	}
 
 	// Two stray quotes can form valid CSV that turns the rows between them into one cell, and a quoted cell can hold
-	// text that looks like rows. If both readings line up, a wrong guess could give a key to another project.
-	_, plainTable := cutTitles(plain)
-	_, csvTable := cutTitles(records)
-	spanning := slices.IndexFunc(csvTable, record.spansLines)
+	// text that looks like rows. A wrong guess could lose a key or give it to another project.
+	_, table := cutTitles(records)
+	suspect := slices.IndexFunc(table, func(r record) bool { return r.couldBeSeveralRows(table[0]) })
 	switch {
-	case spanning < 0 || isRagged(plainTable):
+	case suspect < 0:
 		return records, nil
-	case isRagged(csvTable):
+	case isRagged(table):
 		return plain, nil
 	}
-	return nil, Mistakes{{csvTable[spanning].line, errors.New("the quoted text could be one multi-line cell or several rows; export the file as CSV with commas")}}
+	return nil, Mistakes{{table[suspect].line, errors.New("the quoted text could be one multi-line cell or several rows; export the file as CSV with commas")}}
 }
 
 // isRagged reports whether a table's rows have different numbers of cells.
@@ -59,8 +62,10 @@ func isRagged(table []record) bool {
 	return slices.ContainsFunc(table, func(r record) bool { return len(r.cells) != len(table[0].cells) })
 }
 
-func (r record) spansLines() bool {
-	return slices.ContainsFunc(r.cells, func(cell string) bool { return strings.Contains(cell, "\n") })
+// couldBeSeveralRows reports whether the record spans lines and has enough separators for two rows.
+func (r record) couldBeSeveralRows(header record) bool {
+	perRow := max(1, len(header.cells)-1)
+	return r.multilineSeparators >= 2*perRow
 }
 
 func splitCSV(text, separator string) (records []record, err error) {
@@ -81,8 +86,12 @@ func splitCSV(text, separator string) (records []record, err error) {
 			return nil, err
 		}
 
-		line, _ := reader.FieldPos(0)
-		records = appendRecord(records, line, cells)
+		r := record{cells: cells}
+		r.line, _ = reader.FieldPos(0)
+		if untrimmed := strings.Join(cells, separator); strings.Contains(untrimmed, "\n") {
+			r.multilineSeparators = strings.Count(untrimmed, separator)
+		}
+		records = appendRecord(records, r)
 	}
 }
 
@@ -90,18 +99,18 @@ func splitPlainly(text, separator string) (records []record) {
 	number := 0
 	for line := range strings.SplitSeq(text, "\n") {
 		number++
-		records = appendRecord(records, number, strings.Split(line, separator))
+		records = appendRecord(records, record{line: number, cells: strings.Split(line, separator)})
 	}
 	return records
 }
 
-// appendRecord skips a line whose cells are all empty.
-func appendRecord(records []record, line int, cells []string) []record {
-	for i := range cells {
-		cells[i] = input.Trim(cells[i])
+// appendRecord trims the cells, and skips a record whose cells are all empty.
+func appendRecord(records []record, r record) []record {
+	for i, cell := range r.cells {
+		r.cells[i] = input.Trim(cell)
 	}
-	if strings.Join(cells, "") == "" {
+	if strings.Join(r.cells, "") == "" {
 		return records
 	}
-	return append(records, record{line, cells})
+	return append(records, r)
 }
