@@ -85,8 +85,8 @@ func TestRedis_SlowReply(t *testing.T) {
 	proxy := redistest.StartProxy(t, harness.StartRedis(t).Addr)
 	c := harness.Start(t, harness.Settings{"GATEWAY_STORE": proxy.URL()}).Client(t, uuid.New())
 	c.Read("key").Free()
-	proxy.DelayReply("granted", 5*time.Second+100*time.Millisecond)
-	if r := c.Acquire("key", uuid.New(), 5).Want(http.StatusServiceUnavailable, "lock_service_unavailable"); r.ErrorBody().Outcome != "unknown" {
+	proxy.DelayReplyTo("delayed-lock", 5*time.Second+100*time.Millisecond)
+	if r := c.Acquire("delayed-lock", uuid.New(), 5).Want(http.StatusServiceUnavailable, "lock_service_unavailable"); r.ErrorBody().Outcome != "unknown" {
 		t.Errorf("acquire with a delayed reply: got %v, want outcome unknown", r)
 	}
 }

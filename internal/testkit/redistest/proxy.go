@@ -31,6 +31,8 @@ type Proxy struct {
 type fault struct {
 	word  []byte
 	delay time.Duration // how long to delay the data; if 0, drop it and close the connection
+
+	onReply *fault // if set, the request passes, and this fault applies to the replies on its connection
 }
 
 // StartProxy starts a proxy for the server at upstream, which may still be down.
@@ -98,6 +100,12 @@ func (p *Proxy) DelayReply(word string, delay time.Duration) {
 	p.set(nil, &fault{word: []byte(word), delay: delay})
 }
 
+// DelayReplyTo delays the reply to the next request that contains word. Unlike DelayReply, it can single out a
+// client's acquire from the gateway's own probes, whose replies look the same.
+func (p *Proxy) DelayReplyTo(word string, delay time.Duration) {
+	p.set(&fault{word: []byte(word), onReply: &fault{delay: delay}}, nil)
+}
+
 func (p *Proxy) set(requests, replies *fault) {
 	p.requests.Store(requests)
 	p.replies.Store(replies)
@@ -127,13 +135,43 @@ func (p *Proxy) accept(listener net.Listener) {
 		p.mu.Unlock()
 
 		hasMoved := func() bool { return p.upstream.Load() != upstream }
-		go forward(server, client, &p.requests, hasMoved)
-		go forward(client, server, &p.replies, hasMoved)
+		forRequest, forReply := p.connectionFaults()
+		go forward(server, client, forRequest, hasMoved)
+		go forward(client, server, forReply, hasMoved)
 	}
 }
 
+// connectionFaults returns two functions for one connection. Each returns the fault that some data triggers, or nil.
+func (p *Proxy) connectionFaults() (forRequest, forReply func(data []byte) *fault) {
+	var onReply atomic.Pointer[fault]
+
+	forRequest = func(data []byte) *fault {
+		f := take(&p.requests, data)
+		if f != nil && f.onReply != nil {
+			onReply.Store(f.onReply)
+			return nil
+		}
+		return f
+	}
+	forReply = func(data []byte) *fault {
+		if f := take(&onReply, data); f != nil {
+			return f
+		}
+		return take(&p.replies, data)
+	}
+	return forRequest, forReply
+}
+
+// take removes and returns the pending fault if data triggers it.
+func take(pending *atomic.Pointer[fault], data []byte) *fault {
+	if f := pending.Load(); f != nil && bytes.Contains(data, f.word) && pending.CompareAndSwap(f, nil) {
+		return f
+	}
+	return nil
+}
+
 // forward copies data until either side closes its connection, or a fault does.
-func forward(to, from net.Conn, next *atomic.Pointer[fault], hasMoved func() bool) {
+func forward(to, from net.Conn, faultFor func(data []byte) *fault, hasMoved func() bool) {
 	defer to.Close()   //nolint:errcheck // may be closed already
 	defer from.Close() //nolint:errcheck // may be closed already
 
@@ -148,7 +186,7 @@ func forward(to, from net.Conn, next *atomic.Pointer[fault], hasMoved func() boo
 			return
 		}
 
-		if f := next.Load(); f != nil && bytes.Contains(buffer[:n], f.word) && next.CompareAndSwap(f, nil) {
+		if f := faultFor(buffer[:n]); f != nil {
 			if f.delay == 0 {
 				return
 			}
