@@ -32,7 +32,7 @@ type fault struct {
 	word  []byte
 	delay time.Duration // how long to delay the data; if 0, drop it and close the connection
 
-	onReply *fault // if set, the request passes, and this fault applies to the replies on its connection
+	onReply *fault // fault for the next reply on the same connection; if set, the request is forwarded as usual
 }
 
 // StartProxy starts a proxy for the server at upstream, which may still be down.
