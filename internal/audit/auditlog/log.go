@@ -72,13 +72,13 @@ func maskedEntry(e *audit.Event) *audit.Entry {
 	return audit.NewEntry(*e)
 }
 
-// MaskNames masks any credentials in the event's client-supplied names. Paths and headers are masked earlier, because
-// that must happen before they're truncated.
+// MaskNames masks any credentials in the event's method and client-supplied names. Paths and headers are masked earlier,
+// because that must happen before they're truncated.
 func MaskNames(e *audit.Event) {
 	e.LockKey = mask.Name(e.LockKey)
 	e.Holder = mask.Name(e.Holder)
 	e.Requester = mask.Name(e.Requester)
-	e.Method = mask.Name(e.Method)
+	e.Method = mask.Method(e.Method)
 }
 
 // AddOverQuota records a lock request that was refused with 429. The audit log gets every such request. The history

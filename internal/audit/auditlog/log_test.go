@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
@@ -77,18 +79,22 @@ func TestArchive_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
 	}
 }
 
-func TestLog_MasksKeysInNames(t *testing.T) {
+func TestLog_MasksSecretsInNamesAndMethods(t *testing.T) {
 	out := &testkit.Log{}
 	l := New(out, Config{Keep: func(e *audit.Entry) { _, _ = out.Write(e.Line) }})
 	name := "sync:" + issuedkey.New("sk-")
-	event := audit.Event{LockKey: name, Holder: name, Requester: name, Method: name}
+	event := audit.Event{LockKey: name, Holder: name, Requester: name, Method: uuid.NewString()}
 
 	l.Add(event)
 	if err := errors.Join(l.Begin(event), l.Close(t.Context())); err != nil {
 		t.Fatal(err)
 	}
-	if got := out.String(); strings.Count(got, mask.Name(name)) != 3*4 || strings.Contains(got, issuedkey.Marker) {
-		t.Errorf("want four masked names each in the history, the log and the first line, but got\n%s", got)
+	got := out.String()
+	if strings.Count(got, mask.Name(name)) != 3*3 || strings.Contains(got, issuedkey.Marker) {
+		t.Errorf("want three masked names each in the history, the log and the first line, but got\n%s", got)
+	}
+	if strings.Count(got, `"method":"[token]"`) != 3 {
+		t.Errorf("with a lock token as the method, want it masked in all three events, but got\n%s", got)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/policy"
 	"github.com/project-locks/gateway/middleware/internal/request"
 )
@@ -22,7 +23,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *request.Record, route po
 	case configs.ProxyAuthOff:
 		return nil
 	case policy.AuthDeny:
-		return request.Forbidden(fmt.Sprintf("This path is closed to %.20s requests.", r.Method)) // other methods may be open
+		return request.Forbidden(fmt.Sprintf("This path is closed to %s requests.", mask.Method(r.Method))) // other methods may be open
 	}
 
 	// On a key_only route, a fenced request must include the route's key. Otherwise CheckFence would fall back to the

@@ -16,7 +16,6 @@ import (
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/lru"
 	"github.com/project-locks/gateway/internal/quota/stamp"
-	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
@@ -121,7 +120,7 @@ func (a *Audit) event(c *fasthttp.RequestCtx, r *Record) audit.Event {
 
 	e := r.MainEvent()
 	if r.Operation == audit.Registry {
-		e.Method = humanize.Truncate(r.Method, MaxAuditedName)
+		e.Method = r.Method
 		e.Path = PathOf(c.Request.Header.RequestURI())
 	}
 	return e

@@ -62,7 +62,7 @@ func (a *Audit) forwardedEvent(r *Record, path string) audit.Event {
 	e := r.MainEvent()
 	e.Route = r.Route
 	e.Upstream = r.Upstream
-	e.Method = humanize.Truncate(r.Method, MaxAuditedName)
+	e.Method = r.Method
 	e.Path = path
 	e.Credits = r.Account.Billed
 	e.CostEstimated = r.hasUnloggedEstimate()

@@ -11,7 +11,6 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 	"github.com/project-locks/gateway/internal/protocol"
 	"github.com/project-locks/gateway/internal/quota"
-	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // With GATEWAY_AUDIT_STRICT, a request is logged twice if it can reach the API, acquire a lock or force-release one.
@@ -76,7 +75,7 @@ func (a *Audit) WriteFirstLine(c *fasthttp.RequestCtx, r *Record) (waitedLong bo
 	r.Gateway = a.Gateway
 	e := audit.Event{Time: r.Time, Begins: r.Operation, LockKey: r.LockKey, Owner: r.Owner}
 	if r.Operation == audit.Forward || r.Operation == audit.Registry {
-		e.Method = humanize.Truncate(r.Method, MaxAuditedName)
+		e.Method = r.Method
 		e.Path = PathOf(c.Request.Header.RequestURI())
 	}
 	r.addCommonFields(&e)

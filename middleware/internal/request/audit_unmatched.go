@@ -10,7 +10,6 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/credential/mask"
-	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // writeUnmatched logs a request below /locks that matched no endpoint. These requests don't count against any quota, so
@@ -26,7 +25,7 @@ func (a *Audit) writeUnmatched(c *fasthttp.RequestCtx, r *Record) {
 		r.admitter.IdentifyRefusedKey(c, r)
 	}
 	e := a.event(c, r)
-	e.Method = humanize.Truncate(r.Method, MaxAuditedName)
+	e.Method = r.Method
 	e.Path = unmatchedPath(&c.Request.Header)
 	a.log.AddTo(destination, e)
 }

@@ -32,8 +32,8 @@ import (
 // Later steps may overwrite fields. For example, LockKey is first the raw path segment, then the decoded key, and
 // finally the slot's key if a slot was granted.
 //
-// A Record exposes only a fingerprint of the lock token. However, a client may have put a credential in LockKey, Holder
-// or Requester, so the audit log masks credentials in those fields.
+// A Record exposes only a fingerprint of the lock token. However, a client may have put a credential in LockKey, Holder,
+// Requester or Method, so the audit log masks credentials in those fields.
 type Record struct {
 	// Event holds the values to log. Set each as soon as it's known; see MainEvent for those that are derived.
 	//   - LockKey keeps an invalid key as it was sent, but truncated.
