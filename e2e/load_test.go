@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -198,17 +199,22 @@ func TestClientsThatDisconnect(t *testing.T) {
 	s.wantHealthy(t)
 }
 
-var mutations = flag.Int("mutations", 1000, "number of requests that TestMutatedRequests sends")
+var (
+	mutations     = flag.Int("mutations", 1000, "number of requests that TestMutatedRequests sends")
+	mutationsSeed = flag.Uint64("mutations-seed", 1, "random seed for the requests in TestMutatedRequests")
+)
 
 // TestMutatedRequests sends random mutations of the raw test cases. The exact responses are unpredictable, but there
 // must be one, in the gateway's format, and never a 5xx.
 func TestMutatedRequests(t *testing.T) {
 	t.Parallel()
 	s := newTarget(t)
-	var seeds []string
-	for _, c := range s.cases() {
+	cases := s.cases()
+	slices.SortFunc(cases, func(a, b rawCase) int { return strings.Compare(a.name, b.name) }) // some come from maps
+	var originals []string
+	for _, c := range cases {
 		if len(c.text) < 3_000 && !strings.HasPrefix(c.text, "HEAD") {
-			seeds = append(seeds, c.text)
+			originals = append(originals, c.text)
 		}
 	}
 	work := make(chan string)
@@ -223,8 +229,9 @@ func TestMutatedRequests(t *testing.T) {
 		})
 	}
 	tokenAsRequestID := regexp.MustCompile(`(?i)request-id[^\n]*` + s.owner.String()) // a lock token sent as a request ID would legitimately be logged
+	random := rand.New(rand.NewPCG(*mutationsSeed, 0))
 	for range *mutations {
-		if text := mutate(seeds[rand.IntN(len(seeds))]); !tokenAsRequestID.MatchString(text) {
+		if text := mutate(random, originals[random.IntN(len(originals))]); !tokenAsRequestID.MatchString(text) {
 			work <- text
 		}
 	}
@@ -252,24 +259,24 @@ func (s *target) sendAll(text string) error {
 }
 
 // mutate makes one to four random changes to text.
-func mutate(text string) string {
+func mutate(random *rand.Rand, text string) string {
 	b := []byte(text)
-	for range 1 + rand.IntN(4) {
+	for range 1 + random.IntN(4) {
 		if len(b) == 0 {
 			return ""
 		}
-		start := rand.IntN(len(b))
-		end := min(len(b), start+1+rand.IntN(20))
-		switch rand.IntN(5) {
+		start := random.IntN(len(b))
+		end := min(len(b), start+1+random.IntN(20))
+		switch random.IntN(5) {
 		case 0:
-			b[start] ^= 1 << rand.IntN(8)
+			b[start] ^= 1 << random.IntN(8)
 		case 1:
 			b = append(b[:start:start], b[end:]...) // delete
 		case 2:
 			b = append(b[:end:end], b[start:]...) // repeat
 		case 3:
 			const special = "\r\n \t\x00:;#/%?0,"
-			b[start] = special[rand.IntN(len(special))]
+			b[start] = special[random.IntN(len(special))]
 		case 4:
 			b = append(b[:start:start], append([]byte("\r\n"), b[start:]...)...)
 		}
