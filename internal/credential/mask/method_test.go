@@ -9,16 +9,21 @@ import (
 )
 
 func TestMethod(t *testing.T) {
-	const shortestKey = "AdoptedKeyOf16Ch"
+	const shortestAdopted = "AdoptedKeyOf16Ch"
+	issued := issuedkey.New("sk-")
+	id := "{" + issuedkey.HashOf([]byte(issued)).ID() + "}"
+
 	for method, want := range map[string]string{
-		"":                   "",
-		"patch":              "patch",
-		"VERSION-CONTROL":    "VERSION-CONTROL",
-		"BASELINE-CONTROL":   "BASELINE-CONTROL",
-		"UPDATEREDIRECTREF":  "UPDATEREDIRECTREF",
-		shortestKey:          Placeholder,
-		issuedkey.New("sk-"): Placeholder,
-		uuid.NewString():     Placeholder,
+		"":                       "",
+		"patch":                  "patch",
+		"VERSION-CONTROL":        "VERSION-CONTROL",
+		"BASELINE-CONTROL":       "BASELINE-CONTROL",
+		"UPDATEREDIRECTREF":      "UPDATEREDIRECTREF",
+		uuid.NewString():         Placeholder,
+		shortestAdopted:          Placeholder,
+		issued:                   id,
+		id:                       id,
+		issued + shortestAdopted: Placeholder,
 	} {
 		if got := Method(method); got != want {
 			t.Errorf("Method(%q) = %q, want %q", method, got, want)
